@@ -66,6 +66,12 @@ public final class KeyRange {
         return key.wire();
     }
 
+    boolean contains(Bytes key) {
+        return end.isEmpty()
+                ? key.wire().equals(start)
+                : key.compareTo(Bytes.of(start)) >= 0 && (end.equals(FROM_HERE_ON) || key.compareTo(Bytes.of(end)) < 0);
+    }
+
     public ByteString start() {
         return start;
     }

@@ -9,6 +9,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Converters;
 import meridian.client.internal.Deadline;
@@ -114,6 +115,27 @@ public final class KeyValues {
     /** As {@link #delete(KeyRange)}. */
     public CompletableFuture<Long> deleteAsync(KeyRange range) {
         return deleting(range);
+    }
+
+    /**
+     * Runs a function that reads and writes keys as one strictly serializable transaction, and returns its result. It runs again if
+     * another client has changed what it read, so it should have no other effects. If it throws, nothing is written.
+     *
+     * @throws NotAppliedException if it still conflicts after the client's timeout
+     * @throws OutcomeUnknownException if it may have been committed; it is not run again
+     */
+    public <T> T transact(Function<OptimisticTransaction, T> work) {
+        return OptimisticTransaction.run(this, Deadline.in(calls.settings().timeLimit()), work);
+    }
+
+    /** The name by which requests to a sharded space refer to a key of another space. */
+    public static Bytes inSpace(String space, Bytes key) {
+        return Bytes.of(Bytes.utf8(inSpace(space, "")).wire().concat(key.wire()));
+    }
+
+    /** The name by which requests to a sharded space refer to a key of another space. */
+    public static String inSpace(String space, String key) {
+        return "meridian/space/" + space + "/" + key;
     }
 
     /** Begins a transaction. */

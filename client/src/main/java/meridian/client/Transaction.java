@@ -35,6 +35,11 @@ public final class Transaction {
         return ifCreatedAt(hold.key(), hold.fence().number());
     }
 
+    /** As {@link #ifHeld(Hold)}, for a transaction in a sharded space and a hold in the named one. */
+    public Transaction ifHeld(String space, Hold hold) {
+        return ifCreatedAt(KeyValues.inSpace(space, hold.key()), hold.fence().number());
+    }
+
     /** Only if the key does not exist. */
     public Transaction ifAbsent(Bytes key) {
         return ifCreatedAt(key, 0);
@@ -78,6 +83,13 @@ public final class Transaction {
     /** Only if the key was created at this revision; 0: if it does not exist. */
     public Transaction ifCreatedAt(Bytes key, long createRevision) {
         return given(compare(key, CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(createRevision));
+    }
+
+    /** Only if no key of the range was written after the revision. It does not notice deletions. */
+    Transaction ifNoneNewer(KeyRange range, long revision) {
+        return given(compare(Bytes.of(range.start()), CompareTarget.MOD, CompareResult.LESS)
+                .setRangeEnd(range.end())
+                .setModRevision(revision + 1));
     }
 
     private static Compare.Builder compare(Bytes key, CompareTarget target, CompareResult result) {

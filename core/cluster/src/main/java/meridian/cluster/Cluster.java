@@ -97,6 +97,10 @@ public final class Cluster implements AutoCloseable {
         return nodes().map(node -> describe(node, all)).toList();
     }
 
+    public boolean isMember(NodeId node) {
+        return nodes().anyMatch(node::equals);
+    }
+
     private Stream<NodeId> nodes() {
         return group.store().group().members().stream()
                 .map(Member::node)
@@ -128,6 +132,11 @@ public final class Cluster implements AutoCloseable {
     /** Whether a majority of the members has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
     public boolean isDead(NodeId node) {
         return detector.isDead(node);
+    }
+
+    /** Whether it is dead or known to have stopped, so that its work should start elsewhere. */
+    public boolean isDown(ClusterMember member) {
+        return member.liveness() == Liveness.STOPPED || isDead(member.node());
     }
 
     /** As {@link #isDead}, for another time. */

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.jsontype.NamedType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -113,8 +114,13 @@ public final class Rpc<Q, R> {
 
     /** Calls all members that are not known to be down, this one too. The result lacks those that failed or timed out. */
     public CompletableFuture<Map<NodeId, R>> callAll(Q request, Duration timeout) {
+        return callEach(reachable.get(), request, timeout);
+    }
+
+    /** As {@link #callAll}, for these nodes. */
+    public CompletableFuture<Map<NodeId, R>> callEach(Collection<NodeId> nodes, Q request, Duration timeout) {
         Map<NodeId, R> responses = new ConcurrentSkipListMap<>();
-        return CompletableFuture.allOf(reachable.get().stream()
+        return CompletableFuture.allOf(nodes.stream()
                         .map(node -> call(node, request, timeout).thenAccept(response -> responses.put(node, response)))
                         .toArray(CompletableFuture<?>[]::new))
                 .handle((_, _) -> responses);

@@ -37,7 +37,7 @@ public abstract class Table {
     protected abstract RuntimeException failure(Reply<?> reply);
 
     /** Read barrier: reads use the local replica, and afterwards see all previously acknowledged writes. */
-    public final void catchUp() {
+    public void catchUp() {
         await(read(RangeQuery.of(KeyRange.single(Bytes.utf8("any")))));
     }
 

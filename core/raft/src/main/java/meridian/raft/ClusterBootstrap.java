@@ -117,7 +117,7 @@ final class ClusterBootstrap {
                     new Replicator.Unavailable(transport.self() + " is still reading its log"));
         }
         ByteWriter out = new ByteWriter(256);
-        Codec.member(out, config.self());
+        config.self().write(out);
         Codec.members(out, members);
         out.varint(machine.newestFeatureLevel());
         return CompletableFuture.completedFuture(out.toArray());
@@ -129,7 +129,7 @@ final class ClusterBootstrap {
                 .thenApply(reply -> {
                     ByteReader in = new ByteReader(reply);
                     // Versions without feature levels do not send one.
-                    return new Introduction(Codec.member(in), Codec.members(in), in.hasMore() ? (int) in.varint() : 1);
+                    return new Introduction(Member.read(in), Codec.members(in), in.hasMore() ? (int) in.varint() : 1);
                 });
     }
 
@@ -180,7 +180,7 @@ final class ClusterBootstrap {
         Outcome<List<Member>> outcome = transport
                 .call(host, RaftServices.JOIN, change, config.timeouts().staging())
                 .thenApply(Codec::memberOutcome)
-                .exceptionally(LeaderCalls::outcome)
+                .exceptionally(Failures::outcome)
                 .join();
         responded(outcome);
         return outcome;

@@ -4,12 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import meridian.base.Address;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
-import meridian.base.Outcome.Refusal;
 import meridian.base.Timestamp;
 import meridian.raft.Replicator.Applied;
 import meridian.raft.Replicator.MemberChange;
@@ -79,7 +77,7 @@ final class Codec {
     static byte[] outcomes(List<Outcome<Applied>> outcomes) {
         ByteWriter out = new ByteWriter(outcomes.size() * 48).u8(FORMAT).varint(outcomes.size());
         for (Outcome<Applied> outcome : outcomes) {
-            write(out, outcome, Codec::applied);
+            outcome.write(out, Codec::applied);
         }
         return out.toArray();
     }
@@ -90,7 +88,7 @@ final class Codec {
         int count = in.count();
         List<Outcome<Applied>> outcomes = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            outcomes.add(read(in, Codec::applied));
+            outcomes.add(Outcome.read(in, Codec::applied));
         }
         return outcomes;
     }
@@ -103,37 +101,18 @@ final class Codec {
         return new Applied(new Position(in.varint(), in.varint()), in.bytes());
     }
 
-    static void member(ByteWriter out, Member member) {
-        out.text(member.node().name())
-                .u64(member.incarnation())
-                .text(member.peer().toString())
-                .text(member.client())
-                .text(member.metrics())
-                .bool(member.learner());
-    }
-
-    static Member member(ByteReader in) {
-        return new Member(new NodeId(in.text()), in.u64(), Address.parse(in.text()), in.text(), in.text(), in.bool());
-    }
-
     static void members(ByteWriter out, List<Member> members) {
-        out.varint(members.size());
-        members.forEach(member -> member(out, member));
+        out.list(members, member -> member.write(out));
     }
 
     static List<Member> members(ByteReader in) {
-        int count = in.count();
-        List<Member> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add(member(in));
-        }
-        return members;
+        return in.list(() -> Member.read(in));
     }
 
     static byte[] change(MemberChange change) {
         ByteWriter out = new ByteWriter(128).u8(FORMAT);
         switch (change) {
-            case MemberChange.Join(Member member) -> member(out.u8(0), member);
+            case MemberChange.Join(Member member) -> member.write(out.u8(0));
             case MemberChange.Remove(NodeId node) -> out.u8(1).text(node.name());
             case MemberChange.Promote(NodeId node) -> out.u8(2).text(node.name());
             case MemberChange.Demote(NodeId node) -> out.u8(3).text(node.name());
@@ -145,7 +124,7 @@ final class Codec {
         ByteReader in = new ByteReader(bytes);
         requireFormat(in);
         return switch (in.u8()) {
-            case 0 -> new MemberChange.Join(member(in));
+            case 0 -> new MemberChange.Join(Member.read(in));
             case 1 -> new MemberChange.Remove(new NodeId(in.text()));
             case 3 -> new MemberChange.Demote(new NodeId(in.text()));
             default -> new MemberChange.Promote(new NodeId(in.text()));
@@ -178,31 +157,14 @@ final class Codec {
 
     private static <T> byte[] outcome(Outcome<T> outcome, BiConsumer<ByteWriter, T> value) {
         ByteWriter out = new ByteWriter(64).u8(FORMAT);
-        write(out, outcome, value);
+        outcome.write(out, value);
         return out.toArray();
     }
 
     private static <T> Outcome<T> outcome(byte[] bytes, Function<ByteReader, T> value) {
         ByteReader in = new ByteReader(bytes);
         requireFormat(in);
-        return read(in, value);
-    }
-
-    private static <T> void write(ByteWriter out, Outcome<T> outcome, BiConsumer<ByteWriter, T> value) {
-        switch (outcome) {
-            case Outcome.Applied<T>(T applied) -> value.accept(out.u8(0), applied);
-            case Outcome.NotApplied<T>(Refusal refusal, String message) ->
-                out.u8(1).text(refusal.name()).text(message);
-            case Outcome.Unknown<T>(String message) -> out.u8(2).text(message);
-        }
-    }
-
-    private static <T> Outcome<T> read(ByteReader in, Function<ByteReader, T> value) {
-        return switch (in.u8()) {
-            case 0 -> Outcome.applied(value.apply(in));
-            case 1 -> Outcome.notApplied(Refusal.valueOf(in.text()), in.text());
-            default -> Outcome.unknown(in.text());
-        };
+        return Outcome.read(in, value);
     }
 
     private static void requireFormat(ByteReader in) {

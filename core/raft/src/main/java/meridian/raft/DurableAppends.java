@@ -2,11 +2,13 @@ package meridian.raft;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -28,12 +30,44 @@ final class DurableAppends {
 
     private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
 
+    /** Completes when Ratis has taken the entries that were passed to another thread. */
+    private final AtomicReference<CompletableFuture<?>> deferred =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+
     DurableAppends(RaftServer server, RaftGroupId group) {
         this.server = server;
         this.group = group;
     }
 
+    /**
+     * Called on an event loop. To make a candidate a follower, Ratis waits for its election to end, and that waits for votes which the
+     * same loop must deliver. With many groups these waits would cause further elections without end. So such an append is passed to
+     * another thread, and later entries follow it there to stay in order.
+     */
     CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request) throws IOException {
+        DivisionInfo info = server.getDivision(group).getInfo();
+        boolean ordered = request.getEntriesCount() > 0;
+        if (!info.isCandidate()
+                && !info.isLeader()
+                && (!ordered || deferred.get().isDone())) {
+            return append(request);
+        }
+        CompletableFuture<Boolean> taken = new CompletableFuture<>();
+        CompletableFuture<?> before = ordered ? deferred.getAndSet(taken) : CompletableFuture.completedFuture(null);
+        return before.thenComposeAsync(
+                _ -> {
+                    try {
+                        return append(request);
+                    } catch (IOException e) {
+                        return CompletableFuture.failedFuture(e);
+                    } finally {
+                        taken.complete(true);
+                    }
+                },
+                Thread::startVirtualThread);
+    }
+
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         if (request.getEntriesCount() == 0) {
             return server.appendEntriesAsync(request);
         }

@@ -17,7 +17,6 @@ import meridian.base.Outcome.Refusal;
 import meridian.base.Urgency;
 import meridian.net.Service;
 import meridian.net.Transport;
-import meridian.net.TransportException;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
@@ -112,7 +111,7 @@ final class LeaderCalls {
         local.forEach(waiting -> commands.add(waiting.command()));
         return call(leader.get(), service(urgency), Codec.batch(commands))
                 .thenApply(reply -> outcomes(reply, local.size()))
-                .exceptionally(failure -> Collections.nCopies(local.size(), outcome(failure)))
+                .exceptionally(failure -> Collections.nCopies(local.size(), Failures.outcome(failure)))
                 .thenAccept(outcomes -> settle(local, outcomes));
     }
 
@@ -148,14 +147,6 @@ final class LeaderCalls {
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).outcome().complete(outcomes.get(i));
         }
-    }
-
-    static <T> Outcome<T> outcome(Throwable failure) {
-        String message = Failures.message(failure);
-        return Failures.cause(failure) instanceof TransportException lost
-                        && lost.delivery() == TransportException.Delivery.NONE
-                ? Outcome.notApplied(Refusal.NO_LEADER, message)
-                : Outcome.unknown(message);
     }
 
     /** By then the others would have elected another leader. */

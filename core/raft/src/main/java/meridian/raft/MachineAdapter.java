@@ -111,7 +111,9 @@ final class MachineAdapter extends BaseStateMachine {
     private void apply(TransactionContext transaction, LogEntryProto logEntry, Position position) {
         var data = logEntry.getStateMachineLogEntry().getLogData();
         Proposal proposal = transaction.getStateMachineContext() instanceof Proposal local ? local : null;
-        Entry entry = proposal == null ? Codec.entry(position, data.toByteArray()) : proposal.entry(position);
+        Entry entry = proposal == null
+                ? Codec.entry(position, machine.encryption().decrypt(data.toByteArray()))
+                : proposal.entry(position);
         clock.observe(entry.timestamp().plus(entry.commands().size()));
         long begin = ticker.nanos();
         List<Bytes> results = machine.apply(entry);

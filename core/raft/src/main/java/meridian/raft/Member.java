@@ -5,6 +5,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.base.Address;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 
 /**
@@ -22,6 +24,19 @@ public record Member(NodeId node, long incarnation, Address peer, String client,
                 .filter(each -> !each.learner)
                 .map(Member::node)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    public void write(ByteWriter out) {
+        out.text(node.name())
+                .u64(incarnation)
+                .text(peer.toString())
+                .text(client)
+                .text(metrics)
+                .bool(learner);
+    }
+
+    public static Member read(ByteReader in) {
+        return new Member(new NodeId(in.text()), in.u64(), Address.parse(in.text()), in.text(), in.text(), in.bool());
     }
 
     /** Ignores role and addresses. */

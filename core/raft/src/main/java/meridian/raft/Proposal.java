@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
+import meridian.base.Encryption;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Timestamp;
@@ -24,12 +25,12 @@ final class Proposal implements Message {
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean inLog;
 
-    Proposal(Timestamp timestamp, List<PendingCommand> batch) {
+    Proposal(Timestamp timestamp, List<PendingCommand> batch, Encryption encryption) {
         this.timestamp = timestamp;
         this.batch = batch;
         this.commands = new ArrayList<>(batch.size());
         batch.forEach(waiting -> commands.add(waiting.command()));
-        this.content = UnsafeByteOperations.unsafeWrap(Codec.entry(timestamp, commands));
+        this.content = UnsafeByteOperations.unsafeWrap(encryption.encrypt(Codec.entry(timestamp, commands)));
     }
 
     @Override

@@ -18,6 +18,7 @@ import meridian.server.config.Kinds;
  * @param appendsInFlight the maximum in-flight appends per follower
  * @param secondary whether it is an additional group of a running cluster. Then {@code initial} has real incarnations,
  *     and the log uses less memory
+ * @param shard whether a node may have dozens of such groups, so that the log uses less still
  */
 public record RaftConfig(
         Path folder,
@@ -27,7 +28,8 @@ public record RaftConfig(
         Timeouts timeouts,
         Limits limits,
         int appendsInFlight,
-        boolean secondary) {
+        boolean secondary,
+        boolean shard) {
     public RaftConfig {
         initial = List.copyOf(initial);
         new Limit("raft.appends-in-flight", appendsInFlight);
@@ -42,13 +44,17 @@ public record RaftConfig(
             Timeouts timeouts,
             Limits limits,
             int appendsInFlight) {
-        this(folder, cluster, self, initial, timeouts, limits, appendsInFlight, false);
+        this(folder, cluster, self, initial, timeouts, limits, appendsInFlight, false, false);
     }
 
     /** @param known the initial members, if the member is one of them; otherwise the nodes to send join requests to */
     public RaftConfig forGroup(int number, Path groupFolder, Member member, List<Member> known) {
         return new RaftConfig(
-                groupFolder, cluster + "/" + number, member, known, timeouts, limits, appendsInFlight, true);
+                groupFolder, cluster + "/" + number, member, known, timeouts, limits, appendsInFlight, true, false);
+    }
+
+    public RaftConfig asShard(boolean isShard) {
+        return new RaftConfig(folder, cluster, self, initial, timeouts, limits, appendsInFlight, secondary, isShard);
     }
 
     public static RaftConfig of(Path folder, String cluster, Member self, List<Member> initial) {

@@ -27,6 +27,11 @@ final class RaftSettings {
         if (config.secondary()) {
             small(properties);
         }
+        if (config.shard()) {
+            // The open segment and the one before it stay on the heap.
+            RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("2MB"));
+            RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("1MB"));
+        }
         return properties;
     }
 

@@ -246,7 +246,7 @@ public final class RatisReplicator implements Replicator {
     }
 
     private CompletableFuture<Void> propose(List<PendingCommand> batch) {
-        Proposal proposal = new Proposal(clock.next(batch.size()), batch);
+        Proposal proposal = new Proposal(clock.next(batch.size()), batch, machine.encryption());
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setServerId(server.getId())
                 .setClientId(client)
@@ -347,7 +347,7 @@ public final class RatisReplicator implements Replicator {
     private static <T> Outcome<T> outcomeOf(Throwable failure) {
         return Failures.cause(failure) instanceof Unavailable
                 ? Outcome.notApplied(Refusal.NO_LEADER, Failures.message(failure))
-                : LeaderCalls.outcome(failure);
+                : Failures.outcome(failure);
     }
 
     @Override
@@ -425,7 +425,7 @@ public final class RatisReplicator implements Replicator {
             abort(
                     "no longer takes part in the cluster",
                     "its log stopped by itself; start the node again",
-                    IllegalStateException::new);
+                    Stopped::new);
         }
     }
 

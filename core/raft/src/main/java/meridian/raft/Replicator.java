@@ -119,6 +119,13 @@ public interface Replicator extends AutoCloseable {
         }
     }
 
+    /** The log has stopped by itself. It does so, for example, after this node was removed while it was down. */
+    final class Stopped extends IllegalStateException {
+        public Stopped(String message) {
+            super(message);
+        }
+    }
+
     /** No leader could be reached in time. The request changed nothing. */
     final class Unavailable extends RuntimeException {
         public Unavailable(String message) {

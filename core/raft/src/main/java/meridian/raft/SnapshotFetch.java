@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>The files are collected in one folder, which gets its final name only when all of them are on disk. From then on
  * the log may be truncated up to the snapshot, so a snapshot under its final name is installed even after a crash.
  */
-final class SnapshotFetch implements AutoCloseable {
+public final class SnapshotFetch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
     private static final int PIECE_BYTES = 2 << 20;
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(2);
@@ -42,6 +42,13 @@ final class SnapshotFetch implements AutoCloseable {
         this.disk = disk;
         this.gathering = folder.resolve("snapshot-gathering");
         this.complete = folder.resolve("snapshot-received");
+    }
+
+    /** Copies another node's state of the transport's group, of which this node need not be a member. Returns its folder. Blocks. */
+    public static Path copy(Transport transport, NodeId from, Disk disk, Path into) {
+        try (SnapshotFetch fetch = new SnapshotFetch(transport, disk, into)) {
+            return fetch.fetch(from).join().folder();
+        }
     }
 
     /** The folder of a complete snapshot that was not installed before a crash. */

@@ -3,6 +3,7 @@ package meridian.raft;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Bytes;
+import meridian.base.Encryption;
 
 /**
  * The replicated state machine. One thread at a time calls {@link #apply}, {@link #skip} and {@link #install}; the
@@ -49,6 +50,11 @@ public interface StateMachine {
     /** The highest {@link #featureLevel} that this version supports. */
     default int newestFeatureLevel() {
         return 1;
+    }
+
+    /** How the state is encrypted on disk, and therefore its log too. */
+    default Encryption encryption() {
+        return Encryption.NONE;
     }
 
     /** This node's role changed. Must not block. */

@@ -10,6 +10,7 @@ import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.Site;
+import meridian.cluster.VoterPlacement;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.store.Reply;
@@ -26,7 +27,7 @@ final class AcceptorChanges {
 
     private final int number;
     private final CatalogueChanges changes;
-    private final ProgressPoller census;
+    private final Census census;
     private final Migration migration;
     private long epoch;
     private KeyRange left = KeyRange.ALL;
@@ -36,7 +37,7 @@ final class AcceptorChanges {
         CompletableFuture<Outcome<Optional<KeyRange>>> run(Configuration joint, KeyRange range);
     }
 
-    AcceptorChanges(int number, CatalogueChanges changes, ProgressPoller census, Migration migration) {
+    AcceptorChanges(int number, CatalogueChanges changes, Census census, Migration migration) {
         this.number = number;
         this.changes = changes;
         this.census = census;

@@ -2,27 +2,33 @@ package meridian.spaces;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.raft.Member;
+import meridian.store.shard.Layout;
 
 /**
  * The nodes' regions and the spaces: a part of the system group's state that is outside all key ranges. Every node has
  * it.
  *
  * @param home of the default space; empty if its leader may be anywhere
- * @param lastNumber of the most recently created space
+ * @param lastNumber of the most recently created space or group
  * @param deletions of spaces whose names are not free yet
- * @param voters the nodes that are to vote, by the number of a Raft group; absent until the {@link Placer} has decided
+ * @param groups of all spaces, by number
  */
 record Catalogue(
         String home,
@@ -30,7 +36,7 @@ record Catalogue(
         List<Site> sites,
         List<Space> spaces,
         List<Deletion> deletions,
-        Map<Integer, Set<NodeId>> voters) {
+        SortedMap<Integer, Group> groups) {
     private static final int FORMAT = 1;
 
     /**
@@ -41,8 +47,47 @@ record Catalogue(
      */
     record Deletion(int number, String name, List<NodeId> holders) {}
 
-    Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces) {
-        this(home, lastNumber, sites, spaces, List.of(), Map.of());
+    Catalogue(String home, int lastNumber, List<Site> sites) {
+        this(home, lastNumber, sites, List.of(), List.of(), new TreeMap<>());
+    }
+
+    Optional<Group> group(int number) {
+        return Optional.ofNullable(groups.get(number));
+    }
+
+    Space spaceOf(Group group) {
+        return space(group.space()).orElseThrow();
+    }
+
+    /** In key order; a parent precedes its children. */
+    List<Group> groupsOf(Space space) {
+        return groups.values().stream()
+                .filter(group -> group.space() == space.number())
+                .sorted(Comparator.comparing(group -> group.range().start()))
+                .toList();
+    }
+
+    /** The groups that only some nodes have. */
+    List<Group> assigned() {
+        return groups.values().stream()
+                .filter(group -> group.number() != group.space())
+                .toList();
+    }
+
+    /** Whether it has started, and takes part in no split or move. */
+    boolean isSettled(Group group) {
+        return group.founders().isEmpty()
+                && !group.isSplitting()
+                && !groups.containsKey(group.parent())
+                && group.nodes().leaving().isEmpty();
+    }
+
+    /** Without the parents of splits. */
+    long replicasOn(NodeId node) {
+        return groups.values().stream()
+                .filter(group -> !group.isSplitting()
+                        && (group.number() == group.space() || group.voters().contains(node)))
+                .count();
     }
 
     Optional<Space> space(String name) {
@@ -59,7 +104,9 @@ record Catalogue(
 
     /** Differs from a space that a lagging catalogue does not know yet. */
     boolean isDeleted(int number) {
-        return number <= lastNumber && spaces.stream().noneMatch(each -> each.number() == number);
+        return number <= lastNumber
+                && !groups.containsKey(number)
+                && spaces.stream().noneMatch(each -> each.number() == number);
     }
 
     /** Empty if the node has not announced it yet. */
@@ -82,14 +129,51 @@ record Catalogue(
         List<Site> next = new ArrayList<>(sitesOf(members));
         next.removeIf(each -> each.node().equals(site.node()));
         next.add(site);
-        return new Catalogue(home, lastNumber, next, spaces, deletions, voters);
+        return new Catalogue(home, lastNumber, next, spaces, deletions, groups);
     }
 
     Catalogue with(Space space) {
         List<Space> next = new ArrayList<>(others(space));
         next.add(space);
         next.sort(Comparator.comparing(Space::name));
-        return new Catalogue(home, Math.max(lastNumber, space.number()), sites, next, deletions, voters);
+        Catalogue changed = new Catalogue(home, Math.max(lastNumber, space.number()), sites, next, deletions, groups);
+        return space.isEverywhere() ? changed.with(onlyGroup(space, votersOf(space.number()))) : changed;
+    }
+
+    private static Group onlyGroup(Space space, Set<NodeId> voters) {
+        return new Group(space.number(), space.number(), KeyRange.ALL, space.home(), 0, space.founders())
+                .with(new Group.Assignment(voters));
+    }
+
+    Catalogue with(Group group) {
+        SortedMap<Integer, Group> next = new TreeMap<>(groups);
+        next.put(group.number(), group);
+        return new Catalogue(home, Math.max(lastNumber, group.number()), sites, spaces, deletions, next);
+    }
+
+    Catalogue without(Predicate<Group> retired) {
+        SortedMap<Integer, Group> next = new TreeMap<>(groups);
+        next.values().removeIf(retired);
+        return new Catalogue(home, lastNumber, sites, spaces, deletions, next);
+    }
+
+    /** Lists the children. They start on the parent's nodes, once it is sealed. */
+    Catalogue splitting(Group parent, Bytes key, List<Member> founders) {
+        return with(parent.withChildren(List.of(lastNumber + 1, lastNumber + 2)))
+                .with(new Group(
+                        lastNumber + 1,
+                        parent.space(),
+                        new KeyRange(parent.range().start(), key),
+                        parent.home(),
+                        parent.number(),
+                        founders))
+                .with(new Group(
+                        lastNumber + 2,
+                        parent.space(),
+                        new KeyRange(key, parent.range().end()),
+                        parent.home(),
+                        parent.number(),
+                        founders));
     }
 
     private List<Space> others(Space space) {
@@ -99,7 +183,8 @@ record Catalogue(
     Catalogue deleting(Space space, List<NodeId> holders) {
         List<Deletion> next = new ArrayList<>(deletions);
         next.add(new Deletion(space.number(), space.name(), holders));
-        return new Catalogue(home, lastNumber, sites, others(space), next, voters).withVoters(space.number(), Set.of());
+        return new Catalogue(home, lastNumber, sites, others(space), next, groups)
+                .without(group -> group.space() == space.number());
     }
 
     /** The members that may still serve a deleted space of this name. */
@@ -124,23 +209,21 @@ record Catalogue(
                 next.add(new Deletion(each.number, each.name, left));
             }
         }
-        return new Catalogue(home, lastNumber, sites, spaces, next, voters);
+        return new Catalogue(home, lastNumber, sites, spaces, next, groups);
     }
 
     Catalogue withHome(String region) {
-        return new Catalogue(region, lastNumber, sites, spaces, deletions, voters);
+        return new Catalogue(region, lastNumber, sites, spaces, deletions, groups);
     }
 
     /** Empty if they are not decided. */
     Set<NodeId> votersOf(int number) {
-        return voters.getOrDefault(number, Set.of());
+        return group(number).map(Group::voters).orElse(Set.of());
     }
 
     Catalogue withVoters(int number, Set<NodeId> nodes) {
-        Map<Integer, Set<NodeId>> next = new TreeMap<>(voters);
-        next.put(number, new TreeSet<>(nodes));
-        next.remove(number, Set.of());
-        return new Catalogue(home, lastNumber, sites, spaces, deletions, next);
+        Group group = group(number).orElseThrow();
+        return with(spaceOf(group).isEverywhere() ? group.with(new Group.Assignment(nodes)) : group.withVoters(nodes));
     }
 
     Bytes encode() {
@@ -154,26 +237,47 @@ record Catalogue(
                 each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));
         // Older versions drop this when they write, and it is then decided again.
         out.list(
-                List.copyOf(voters.keySet()),
+                spaces.stream()
+                        .map(Space::number)
+                        .filter(number -> !votersOf(number).isEmpty())
+                        .sorted()
+                        .toList(),
                 number -> out.varint(number).list(List.copyOf(votersOf(number)), node -> out.text(node.name())));
+        // From feature level 5 on.
+        if (!assigned().isEmpty()) {
+            spaces.stream()
+                    .map(Space::replication)
+                    .forEach(each ->
+                            out.varint(each.copies()).bool(each.sharded()).bool(each.full()));
+            out.list(assigned(), group -> group.write(out));
+        }
         return Bytes.wrap(out.toArray());
     }
 
     static Catalogue decode(Bytes bytes) {
         if (bytes.isEmpty()) {
-            return new Catalogue("", 0, List.of(), List.of());
+            return new Catalogue("", 0, List.of());
         }
         ByteReader in = new ByteReader(bytes.array());
         if (in.u8() != FORMAT) {
             throw new ByteReader.Malformed("a catalogue of an unknown format");
         }
-        return new Catalogue(
-                in.text(),
-                in.number(),
-                in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text())),
-                in.list(() -> Space.read(in)),
-                in.hasMore() ? in.list(() -> deletion(in)) : List.of(),
-                readVoters(in));
+        String home = in.text();
+        int lastNumber = in.number();
+        List<Site> sites = in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text()));
+        List<Space> spaces = new ArrayList<>(in.list(() -> Space.read(in)));
+        List<Deletion> deletions = in.hasMore() ? in.list(() -> deletion(in)) : List.of();
+        Map<Integer, Set<NodeId>> voters = readVoters(in);
+        SortedMap<Integer, Group> groups = new TreeMap<>();
+        if (in.hasMore()) {
+            spaces.replaceAll(space -> space.with(new Replication(in.number(), in.bool(), in.bool())));
+            in.list(() -> Group.read(in)).forEach(group -> groups.put(group.number(), group));
+        }
+        spaces.stream()
+                .filter(Space::isEverywhere)
+                .forEach(space ->
+                        groups.put(space.number(), onlyGroup(space, voters.getOrDefault(space.number(), Set.of()))));
+        return new Catalogue(home, lastNumber, sites, spaces, deletions, groups);
     }
 
     private static Map<Integer, Set<NodeId>> readVoters(ByteReader in) {
@@ -189,8 +293,53 @@ record Catalogue(
     }
 
     List<Space> ofClients() {
-        return spaces.stream()
-                .filter(each -> !each.name().startsWith(Spaces.INTERNAL))
-                .toList();
+        return spaces.stream().filter(each -> !each.isInternal()).toList();
+    }
+
+    /** What routing needs. */
+    Layout layout() {
+        List<NodeId> everywhere = sites.stream().map(Site::node).toList();
+        Layout.Group first = new Layout.Group(0, KeyRange.ALL, everywhere, false, List.of());
+        Map<Integer, Layout.Group> all = new HashMap<>(Map.of(0, first));
+        // Children have greater numbers than their parent.
+        groups.reversed()
+                .forEach((number, group) -> all.put(
+                        number,
+                        new Layout.Group(
+                                number,
+                                group.range(),
+                                spaceOf(group).isEverywhere()
+                                        ? everywhere
+                                        : group.nodes().all(),
+                                group.children().stream()
+                                        .anyMatch(child -> group(child)
+                                                .orElseThrow()
+                                                .founders()
+                                                .isEmpty()),
+                                group.children().stream().map(all::get).toList())));
+        Map<String, Layout.Keyspace> keyspaces = new HashMap<>();
+        keyspaces.put(
+                Spaces.DEFAULT,
+                new Layout.Keyspace(
+                        0, Spaces.DEFAULT, false, false, false, 0, new TreeMap<>(Map.of(Bytes.EMPTY, first))));
+        for (Space space : spaces) {
+            NavigableMap<Bytes, Layout.Group> own = new TreeMap<>();
+            groupsOf(space).stream()
+                    .filter(group -> !groups.containsKey(group.parent()))
+                    .forEach(group -> own.put(group.range().start(), all.get(group.number())));
+            if (space.paxos().isEmpty()) {
+                keyspaces.put(
+                        space.name(),
+                        new Layout.Keyspace(
+                                space.number(),
+                                space.name(),
+                                space.replication().sharded(),
+                                space.isInternal(),
+                                space.replication().full(),
+                                space.quotaBytes(),
+                                own));
+            }
+        }
+        return new Layout(keyspaces, all, lastNumber);
     }
 }

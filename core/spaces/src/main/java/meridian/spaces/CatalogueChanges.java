@@ -1,6 +1,9 @@
 package meridian.spaces;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,18 +12,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Member;
 import meridian.store.Reply;
+import meridian.store.SystemKeys;
+import meridian.store.state.FeatureLevel;
 
 /** Validates requests against the latest catalogue, and writes the next one by compare-and-set. */
 record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private static final int ATTEMPTS_MAX = 10;
+    private static final int GROUPS_MAX = 512;
+
+    /** The catalogue has each twice, and a change carries two catalogues. */
+    private static final int SPLIT_KEY_BYTES_MAX = 512;
+
     private static final int PORT_MAX = 65_000;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,25}");
 
@@ -32,6 +45,21 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         return change(
                 catalogue -> {
                     Space space = space(request, new SpaceHealth(catalogue, received));
+                    if (!space.isEverywhere()) {
+                        Catalogue next = catalogue.with(space);
+                        for (KeyRange range : ranges(request)) {
+                            next = next.with(newGroup(
+                                    next.lastNumber() + 1,
+                                    space,
+                                    range,
+                                    space.home(),
+                                    new SpaceHealth(next, received)));
+                        }
+                        // A component must be able to start.
+                        overLimit(next, 0, space.isInternal() ? List.of() : first.nodes())
+                                .ifPresent(reason -> require(false, reason));
+                        return next;
+                    }
                     return catalogue
                             .with(space)
                             .withVoters(
@@ -41,6 +69,99 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 ATTEMPTS_MAX);
     }
 
+    private static List<KeyRange> ranges(CreateSpaceRequest request) {
+        require(request.getSharded() || request.getSplitKeysCount() == 0, "only a sharded space has split keys");
+        require(request.getSplitKeysCount() < GROUPS_MAX, "a cluster has at most " + GROUPS_MAX + " groups");
+        List<KeyRange> ranges = new ArrayList<>(List.of(KeyRange.ALL));
+        request.getSplitKeysList().stream()
+                .map(key -> Bytes.wrap(key.toByteArray()))
+                .sorted()
+                .distinct()
+                .forEach(key -> {
+                    checkSplitKey(key);
+                    ranges.add(new KeyRange(ranges.removeLast().start(), key));
+                    ranges.add(KeyRange.from(key));
+                });
+        return ranges;
+    }
+
+    private static void checkSplitKey(Bytes key) {
+        require(key.length() <= SPLIT_KEY_BYTES_MAX, "a split key has at most " + SPLIT_KEY_BYTES_MAX + " bytes");
+        require(
+                key.compareTo(Bytes.EMPTY.successor()) > 0 && SystemKeys.OF_CLIENTS.contains(key),
+                "a split key must leave room for keys on both sides");
+    }
+
+    private Group newGroup(int number, Space space, KeyRange range, String home, SpaceHealth survey) {
+        return new Group(number, space.number(), range, home, 0, members(voters(space.placement(home), survey)));
+    }
+
+    private List<Member> members(Collection<NodeId> voters) {
+        return first.members().stream()
+                .filter(each -> voters.contains(each.node()))
+                .map(Member::withVote)
+                .toList();
+    }
+
+    private Optional<String> overLimit(Catalogue catalogue, int more, Collection<NodeId> nodes) {
+        return catalogue.groups().size() + more > GROUPS_MAX
+                ? Optional.of("a cluster has at most " + GROUPS_MAX + " groups")
+                : nodes.stream()
+                        .filter(node -> catalogue.replicasOn(node) + more > config.replicasMax())
+                        .findFirst()
+                        .map(node ->
+                                node + " would exceed spaces.replicas-max (" + config.replicasMax() + "): add nodes");
+    }
+
+    CompletableFuture<Reply<Boolean>> split(String name, Bytes key, Map<NodeId, NodeState> received) {
+        return change(
+                catalogue -> {
+                    Group parent = shardOf(name, key, catalogue);
+                    checkSplitKey(key);
+                    require(!parent.range().start().equals(key), "a shard already starts at this key");
+                    splitObstacle(parent, new SpaceHealth(catalogue, received))
+                            .ifPresent(reason -> require(false, reason));
+                    return catalogue.splitting(parent, key, members(parent.voters()));
+                },
+                ATTEMPTS_MAX);
+    }
+
+    Optional<String> splitObstacle(Group shard, SpaceHealth survey) {
+        if (!survey.catalogue().isSettled(shard)) {
+            return Optional.of("shard " + shard.number() + " " + Spaces.UNSETTLED);
+        }
+        return shard.voters().stream()
+                .filter(node -> survey.progress(shard.number(), node).isEmpty())
+                .findFirst()
+                .map(node -> "the replica of shard " + shard.number() + " on " + node + " is not ready")
+                .or(() -> overLimit(survey.catalogue(), 1, shard.voters()));
+    }
+
+    private static Group shardOf(String name, Bytes key, Catalogue catalogue) {
+        require(
+                !name.equals(Spaces.DEFAULT)
+                        && find(name, catalogue).replication().sharded(),
+                "space " + name + " is not sharded");
+        return catalogue.groupsOf(find(name, catalogue)).stream()
+                .filter(group -> !group.isSplitting() && group.range().contains(key))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Replication replication(CreateSpaceRequest request, Survival survival) {
+        if (!request.getSharded() && request.getCopies() == 0 && request.getSplitKeysCount() == 0) {
+            return Replication.EVERYWHERE;
+        }
+        require(!request.getKind().equals("paxos"), "a Paxos space has neither shards nor a number of copies");
+        require(
+                first.control().featureLevel() >= FeatureLevel.SHARDS,
+                "not all members support shards and copies yet: upgrade all of them, then run meridian upgrade finish");
+        List<Integer> allowed = survival == Survival.NONE ? List.of(1) : List.of(3, 5);
+        int copies = request.getCopies() == 0 ? allowed.getFirst() : request.getCopies();
+        require(allowed.contains(copies), "a space has 3 or 5 copies, or 1 if it survives none");
+        return new Replication(copies, request.getSharded(), false);
+    }
+
     private Space space(CreateSpaceRequest request, SpaceHealth survey) {
         Catalogue catalogue = survey.catalogue();
         check(request, catalogue);
@@ -48,6 +169,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 ? catalogue.region(first.raft().self().node())
                 : request.getHome();
         VoterPlacement placement = new VoterPlacement(home, Survival.parse(request.getSurvive()));
+        Replication replication = replication(request, placement.survival());
         List<NodeId> voters = voters(placement, survey);
         List<Member> founders = founders(voters);
         return new Space(
@@ -59,7 +181,8 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 request.getQuotaBytes(),
                 first.control().access().revision(),
                 founders,
-                request.getKind().equals("paxos") ? Optional.of(acceptors(voters, founders)) : Optional.empty());
+                request.getKind().equals("paxos") ? Optional.of(acceptors(voters, founders)) : Optional.empty(),
+                replication);
     }
 
     private List<Member> founders(List<NodeId> voters) {
@@ -89,13 +212,18 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                             "members have different backups");
                     String home =
                             sites.stream().anyMatch(each -> each.region().equals(backup.home())) ? backup.home() : "";
-                    return new Catalogue(
-                            home,
-                            backup.lastNumber(),
-                            sites,
-                            backup.spaces().stream()
-                                    .map(each -> restored(each, sites, new SpaceHealth(catalogue, received)))
-                                    .toList());
+                    Catalogue next = new Catalogue(home, backup.lastNumber(), sites);
+                    for (Space old : backup.spaces()) {
+                        Space space = restored(old, sites, new SpaceHealth(catalogue, received));
+                        next = next.with(space);
+                        for (Group group : space.isEverywhere() ? List.<Group>of() : backup.groupsOf(old)) {
+                            String region =
+                                    space.placement(group.home()).lack(sites).isEmpty() ? group.home() : space.home();
+                            next = next.with(newGroup(
+                                    group.number(), space, group.range(), region, new SpaceHealth(next, received)));
+                        }
+                    }
+                    return next;
                 },
                 ATTEMPTS_MAX);
     }
@@ -118,7 +246,11 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 old.quotaBytes(),
                 first.control().access().revision(),
                 founders,
-                old.paxos().map(_ -> acceptors(voters, founders)));
+                old.paxos().map(_ -> acceptors(voters, founders)),
+                old.isEverywhere() || old.placement(home).lack(sites).isEmpty()
+                        ? old.replication()
+                        : new Replication(
+                                VoterPlacement.DOMAINS, old.replication().sharded(), false));
     }
 
     /** One in each failure domain. */
@@ -174,11 +306,14 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     /** Responsive nodes near the home region. */
     private List<NodeId> voters(VoterPlacement placement, SpaceHealth survey) {
         List<Member> members = first.members();
+        Map<NodeId, Long> replicas = new HashMap<>();
         Map<String, Double> distances = survey.roundTripMillis(placement.home());
         List<Site> sites = first.stayingSites(survey.catalogue()).stream()
                 .filter(site -> survey.received().containsKey(site.node()))
                 .sorted(Comparator.<Site>comparingDouble(
                                 site -> distances.getOrDefault(site.region(), Double.MAX_VALUE))
+                        .thenComparingLong(
+                                site -> replicas.computeIfAbsent(site.node(), survey.catalogue()::replicasOn))
                         .thenComparing(Site::node))
                 .toList();
         List<NodeId> silent = members.stream()
@@ -217,6 +352,25 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 1);
     }
 
+    CompletableFuture<Reply<Boolean>> setHome(String name, Bytes key, String region, Map<NodeId, NodeState> received) {
+        return change(
+                catalogue -> move(shardOf(name, key, catalogue), region, new SpaceHealth(catalogue, received)),
+                ATTEMPTS_MAX);
+    }
+
+    private Catalogue move(Group group, String region, SpaceHealth survey) {
+        Catalogue catalogue = survey.catalogue();
+        Space space = catalogue.spaceOf(group);
+        // With a voter there the leader can move, even while another region is down.
+        if (space.survival() != Survival.REGION
+                || group.voters().stream().map(catalogue::region).noneMatch(region::equals)) {
+            var _ = voters(space.placement(region), survey);
+        }
+        return space.isEverywhere()
+                ? catalogue.withVoters(group.number(), Set.of())
+                : catalogue.with(group.withHome(region));
+    }
+
     /** All voting members vote in the default space, so only its leader moves. */
     CompletableFuture<Reply<Boolean>> setHome(String name, String region, Map<NodeId, NodeState> received) {
         return change(
@@ -234,15 +388,11 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                     }
                     Space space = find(name, catalogue);
                     require(space.paxos().isEmpty(), "a Paxos space has no leader, and so no home");
-                    // With a voter there the leader can move, even while another region is down.
-                    if (space.survival() != Survival.REGION
-                            || catalogue.votersOf(space.number()).stream()
-                                    .map(catalogue::region)
-                                    .noneMatch(region::equals)) {
-                        var _ = voters(
-                                new VoterPlacement(region, space.survival()), new SpaceHealth(catalogue, received));
+                    Catalogue next = catalogue;
+                    for (Group group : catalogue.groupsOf(space)) {
+                        next = move(group, region, new SpaceHealth(next, received));
                     }
-                    return catalogue.with(space.withHome(region)).withVoters(space.number(), Set.of());
+                    return next.with(space.withHome(region));
                 },
                 ATTEMPTS_MAX);
     }

@@ -1,306 +1,367 @@
 package meridian.spaces;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import meridian.cluster.Job;
+import java.util.stream.Collectors;
+import meridian.base.NodeId;
 import meridian.cluster.Site;
-import meridian.component.NodeContext;
-import meridian.paxos.Proposer;
+import meridian.raft.Failures;
+import meridian.raft.Replicator;
+import meridian.raft.Role;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
-import meridian.store.Store;
+import meridian.store.shard.GroupReport;
+import meridian.store.shard.Layout;
+import meridian.store.shard.RoutedStore;
+import meridian.store.state.StoreMachine;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the catalogue's groups open on this node. Each group has a virtual thread while it is open. */
-final class GroupHost implements AutoCloseable {
+/**
+ * Keeps this node's groups open, reconciles those that it leads, and offers the spaces. It has no thread: its owner calls {@link #step},
+ * which leaves slow work to {@link Replicas} and the executor.
+ */
+final class GroupHost {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
     private static final Duration STEP = Duration.ofSeconds(1);
 
-    /** How long the hosts poll at the shorter interval after the catalogue has changed. */
+    /** How long it steps at the shorter interval after the catalogue has changed. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(2);
     private static final Duration OPENING_MAX = Duration.ofSeconds(3);
-    private static final Duration RELEASE_MAX = Duration.ofSeconds(5);
-    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
+    final ServedStores stores = new ServedStores();
+
+    private final GroupContext context;
     private final SystemGroup first;
-    private final SpacesConfig config;
-    private final NodeContext node;
-    private final ProgressPoller census;
-    private final Map<Integer, Thread> threads = new ConcurrentHashMap<>();
-    private final Map<Integer, Thread> opening = new ConcurrentHashMap<>();
-    private final Map<Integer, Group> served = new ConcurrentHashMap<>();
-    private final List<Spaces.Listener> listeners = new ArrayList<>();
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread watcher = Thread.ofVirtual().name("spaces").unstarted(this::watch);
-    private final AtomicReference<CountDownLatch> nextChange = new AtomicReference<>(new CountDownLatch(1));
+    private final Replicas replicas;
+    private final Site site;
+    private final Runnable wake;
+    private final Map<Integer, Hosted> hosted = new TreeMap<>();
+    private final Map<Integer, OpenSpace> ready = new ConcurrentHashMap<>();
+    private final Map<Integer, String> errors = new ConcurrentSkipListMap<>();
+
+    /** The groups that are known to have no data here. */
+    private final Set<Integer> absent = new HashSet<>();
+
+    private final Set<Integer> deleted = new HashSet<>();
+    private final Reconciliation system;
+    private CompletableFuture<?> announcement = DONE;
+    private CompletableFuture<?> census = DONE;
+    private long censusAt;
     private volatile long changedAt;
-    private volatile boolean severalRegions;
+    private volatile Map<NodeId, NodeState> received = Map.of();
 
-    GroupHost(SystemGroup first, SpacesConfig config, NodeContext node) {
-        this.first = first;
-        this.config = config;
-        this.node = node;
-        this.census = new ProgressPoller(node.cluster(), this::progress, SpaceBackup.id(node));
-        this.changedAt = node.ports().ticker().nanos();
-    }
-
-    /** A space that is open. */
-    private record Group(String name, int port, OpenSpace space) {}
-
-    private Job reconcile(Group group) {
-        return node.jobs()
-                .onLeader(
-                        "reconcile-" + group.name,
-                        STEP,
-                        group.space::controller,
-                        term -> group.space.reconcile(first.catalogue(), term).get());
-    }
-
-    /** Opens the groups on disk before it returns: a node with corrupt data does not start. */
-    void start() throws InterruptedException {
-        for (Space space : first.catalogue().spaces()) {
-            if (SpaceFolder.hasData(space, first, node)) {
-                try {
-                    OpenSpace replica = open(space);
-                    threads.put(space.number(), host(space, () -> replica));
-                } catch (IllegalStateException e) {
-                    close();
-                    throw new Refusal(advice(space) + ". " + e.getMessage());
-                }
-            }
-        }
-        Group group = new Group(Spaces.DEFAULT, 0, new RaftSpace(0, Optional.empty(), first, census));
-        served.put(0, group);
-        reconcile(group);
-        first.control().onCatalogueChange(this::wake);
-        watcher.start();
-    }
-
-    ProgressPoller census() {
-        return census;
-    }
-
-    /** Empty while this node cannot serve it. */
-    Optional<GroupControl> group(int number) {
-        return Optional.ofNullable(served.get(number))
-                .map(group -> group.space instanceof RaftSpace raft ? raft.control() : null);
-    }
-
-    Optional<OpenSpace> space(int number) {
-        return Optional.ofNullable(served.get(number)).map(group -> group.space);
-    }
-
-    Optional<Store> store(int number) {
-        return space(number).map(OpenSpace::store);
-    }
-
-    List<Proposer.Counts> proposers() {
-        return progress().values().stream().map(NodeState.Progress::proposer).toList();
-    }
-
-    private Map<Integer, NodeState.Progress> progress() {
-        Map<Integer, NodeState.Progress> all = new HashMap<>();
-        served.forEach((number, group) -> all.put(number, group.space.progress()));
-        return all;
-    }
-
-    /** Returns false when the node stops. */
-    private boolean pause() throws InterruptedException {
-        CountDownLatch change = nextChange.get();
-        boolean frequent =
-                severalRegions || node.ports().ticker().since(changedAt).compareTo(SETTLING) < 0;
-        long millis = frequent ? Math.min(config.refresh().toMillis(), STEP.toMillis()) : STEP.toMillis();
-        if (closing.getCount() > 0) {
-            var _ = change.await(millis, TimeUnit.MILLISECONDS);
-        }
-        return closing.getCount() > 0;
-    }
-
-    /** Wakes all paused threads. */
-    private void wake() {
-        changedAt = node.ports().ticker().nanos();
-        nextChange.getAndSet(new CountDownLatch(1)).countDown();
-    }
-
-    private void watch() {
-        Site site = node.cluster().self();
-        CompletableFuture<?> announcement = DONE;
-        Set<Integer> deleted = new HashSet<>();
-        try {
-            do {
-                Catalogue catalogue = first.catalogue();
-                severalRegions = catalogue.hasSeveralRegions();
-                if (announcement.isDone() && !catalogue.sites().contains(site)) {
-                    announcement = new CatalogueChanges(first, config).announce(site);
-                }
-                Optional<Catalogue> restored = SpaceBackup.pending(catalogue, node);
-                if (announcement.isDone() && restored.isPresent()) {
-                    announcement = census.take()
-                            .thenCompose(
-                                    received -> new CatalogueChanges(first, config).restore(restored.get(), received));
-                }
-                Objects.requireNonNull(served.get(0)).space.refresh(catalogue);
-                threads.values().removeIf(thread -> !thread.isAlive());
-                for (int number = 1; number <= catalogue.lastNumber(); number++) {
-                    if (catalogue.isDeleted(number) && hasEnded(number) && deleted.add(number)) {
-                        SpaceFolder.retire(first, node, number);
-                    }
-                }
-                if (announcement.isDone()) {
-                    announcement = new CatalogueChanges(first, config).release(deleted);
-                }
-                catalogue
-                        .spaces()
-                        .forEach(space -> threads.computeIfAbsent(space.number(), _ -> host(space, () -> open(space))));
-            } while (pause());
-        } catch (InterruptedException | RuntimeException e) {
-            fail("failed to maintain spaces", e);
-        }
-    }
-
-    /**
-     * Completes when no member holds a deleted space of this name, or after a timeout within which running nodes
-     * release it.
-     */
-    CompletableFuture<?> released(String name) {
-        long begin = node.ports().ticker().nanos();
-        return CompletableFuture.runAsync(
-                () -> {
-                    try {
-                        while (!first.catalogue().holders(name, first.nodes()).isEmpty()
-                                && node.ports().ticker().since(begin).compareTo(RELEASE_MAX) < 0
-                                && pause()) {
-                            LOG.debug("the name {} is not free yet", name);
-                        }
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                    }
-                },
-                Thread::startVirtualThread);
-    }
-
-    /** A replica that waits for other nodes to have the space would otherwise wait forever. */
-    private boolean hasEnded(int number) {
-        Optional.ofNullable(opening.get(number)).ifPresent(Thread::interrupt);
-        return !threads.containsKey(number);
-    }
-
-    private String advice(Space space) {
-        return "Space " + space.name() + " cannot be used. To resync it from the other nodes, delete spaces/"
-                + space.number() + " in the data folder, or: ./meridian up --rejoin "
-                + node.links().self();
-    }
-
-    private Thread host(Space space, Callable<OpenSpace> opener) {
-        return Thread.ofVirtual().name("space-" + space.name()).start(() -> run(space, opener));
-    }
-
-    private void run(Space space, Callable<OpenSpace> opener) {
-        try {
-            if (serve(space, opener.call())) {
-                LOG.info("this replica was removed from the group of space {}: recreating it", space.name());
-                SpaceFolder.delete(node, space.number());
-            }
-        } catch (Exception e) {
-            if (!first.catalogue().isDeleted(space.number())) {
-                fail(advice(space), e);
-            }
-        }
-    }
-
-    private void fail(String what, Exception cause) {
-        if (closing.getCount() > 0) {
-            node.fail(what, cause);
-        }
-    }
-
-    /** Returns whether this replica was removed from its group. */
-    private boolean serve(Space space, OpenSpace replica) throws InterruptedException {
-        try (replica) {
-            Group group = new Group(space.name(), first.ownPort(space), replica);
-            try (Job _ = reconcile(group)) {
-                do {
-                    if (replica.knowsUsers(space)) {
-                        offer(space.number(), group);
-                    }
-                    replica.refresh(first.catalogue());
-                } while (pause() && !replica.isRemoved() && !first.catalogue().isDeleted(space.number()));
-                return replica.isRemoved();
-            } finally {
-                withdraw(space.number());
-            }
-        }
-    }
-
-    /** On a platform thread: RocksDB verifies every byte, and would pin a carrier thread that long. */
-    private OpenSpace open(Space space) throws InterruptedException {
-        FutureTask<OpenSpace> task = new FutureTask<>(() -> space.paxos().isPresent()
-                ? new PaxosSpace(space, first, config, node, census)
-                : new RaftSpace(space.number(), Optional.of(new Replica(space, first, config, node)), first, census));
-        opening.put(space.number(), Thread.ofPlatform().name("space-open").start(task));
-        try {
-            return task.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getMessage(), e);
-        } finally {
-            opening.remove(space.number());
-        }
-    }
-
-    /** Not while a deleted space of the same name is still served. */
-    private synchronized void offer(int number, Group group) {
-        if (served.values().stream().noneMatch(each -> each.name.equals(group.name))) {
-            listeners.forEach(listener -> listener.opened(group.name, group.space.store(), group.port));
-            served.put(number, group);
-        }
-    }
-
-    private synchronized void withdraw(int number) {
-        Group group = served.remove(number);
-        if (group != null) {
-            listeners.forEach(listener -> listener.closing(group.name));
-        }
-    }
-
-    synchronized void listen(Spaces.Listener listener) {
-        listeners.add(listener);
-        served.forEach((number, group) -> {
-            if (number != 0) {
-                listener.opened(group.name, group.space.store(), group.port);
-            }
+    /** @param wake requests a step soon; does not block */
+    GroupHost(GroupContext context, Replicas replicas, Site site, Runnable wake) {
+        this.context = context;
+        this.first = context.first();
+        this.replicas = replicas;
+        this.site = site;
+        this.wake = wake;
+        this.changedAt = context.ticker().nanos();
+        this.system = new Reconciliation(0, new RaftSpace(0, Optional.empty(), context));
+        ready.put(0, system.group);
+        first.control().onCatalogueChange(() -> {
+            changedAt = context.ticker().nanos();
+            wake.run();
         });
     }
 
-    @Override
-    public void close() {
-        closing.countDown();
-        wake();
-        try {
-            watcher.join();
-            for (Thread thread : threads.values()) {
-                while (!thread.join(OPENING_MAX)) {
-                    opening.values().forEach(Thread::interrupt);
+    /** Opens the groups on disk before it returns: a node with corrupt data does not start. */
+    void openExisting() throws InterruptedException {
+        Catalogue catalogue = first.catalogue();
+        for (Group group : catalogue.groups().values()) {
+            if (replicas.hasData(catalogue.spaceOf(group), group)) {
+                Hosted each = new Hosted(catalogue.spaceOf(group), group, Optional.empty());
+                hosted.put(group.number(), each);
+                try {
+                    each.opening.result().get();
+                } catch (ExecutionException e) {
+                    throw new Refusal(each.advice() + ". " + e.getMessage());
                 }
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Empty while this node cannot serve it. */
+    Optional<OpenSpace> space(int number) {
+        return Optional.ofNullable(ready.get(number));
+    }
+
+    Optional<GroupControl> group(int number) {
+        return space(number).map(open -> open instanceof RaftSpace raft ? raft.control() : null);
+    }
+
+    Map<Integer, NodeState.Progress> progress() {
+        Map<Integer, NodeState.Progress> all = new HashMap<>();
+        // Atomic with the removal that precedes closing.
+        ready.keySet()
+                .forEach(number -> ready.computeIfPresent(number, (_, open) -> {
+                    all.put(number, open.progress());
+                    return open;
+                }));
+        return all;
+    }
+
+    /** From the last census, which is taken only while there are groups that not all nodes have. */
+    SpaceHealth health() {
+        return new SpaceHealth(first.catalogue(), received);
+    }
+
+    /** Why the last reconciliation of a group has failed. */
+    Map<Integer, String> errors() {
+        return errors;
+    }
+
+    /** Called by one thread. Returns the time until the next step. */
+    Duration step() {
+        Catalogue catalogue = first.catalogue();
+        stores.withdraw(catalogue::isDeleted);
+        catalogue.groups().values().forEach(group -> open(catalogue.spaceOf(group), group));
+        system.step(catalogue);
+        hosted.values().removeIf(each -> each.step(catalogue));
+        context.router().dropRetired();
+        for (Space space : catalogue.spaces()) {
+            Layout.Keyspace keyspace = context.router().layout().spaces().get(space.name());
+            if (!space.isEverywhere() && keyspace != null && keyspace.number() == space.number()) {
+                stores.offer(
+                        space,
+                        first,
+                        () -> new RoutedStore(context.router(), keyspace, first.limits(space), first.accessTo(space)));
+            }
+        }
+        deleteRetired(catalogue);
+        if (announcement.isDone()) {
+            announcement = catalogue.sites().contains(site)
+                    ? context.changes().release(deleted)
+                    : context.changes().announce(site);
+        }
+        takeCensus(catalogue);
+        boolean frequent = catalogue.hasSeveralRegions()
+                || context.ticker().since(changedAt).compareTo(SETTLING) < 0;
+        return frequent ? Collections.min(List.of(context.config().refresh(), STEP)) : STEP;
+    }
+
+    /** A replica that is no longer wanted is opened too: its group may still need its vote. */
+    private void open(Space space, Group group) {
+        int number = group.number();
+        boolean wanted = space.isEverywhere() || group.voters().contains(first.self());
+        if (hosted.containsKey(number) || (!wanted && absent.contains(number))) {
+            return;
+        }
+        if (!wanted && !replicas.hasData(space, group)) {
+            absent.add(number);
+            return;
+        }
+        // An initial member that has lost its replica of the parent gets it again from the parent's group.
+        Optional<StoreMachine> parent = group(group.parent())
+                .map(GroupControl::machine)
+                .filter(machine -> machine.shard().sealed());
+        if (group.parent() == 0 || parent.isPresent() || !replicas.founds(group)) {
+            absent.remove(number);
+            hosted.put(number, new Hosted(space, group, parent));
+        }
+    }
+
+    private void deleteRetired(Catalogue catalogue) {
+        Set<Integer> inUse = new HashSet<>(hosted.keySet());
+        hosted.values().forEach(each -> inUse.add(each.space.number()));
+        for (int number = 1; number <= catalogue.lastNumber(); number++) {
+            if (!deleted.contains(number) && !inUse.contains(number) && catalogue.isDeleted(number)) {
+                replicas.delete(number);
+                deleted.add(number);
+            }
+        }
+    }
+
+    private void takeCensus(Catalogue catalogue) {
+        List<Group> groups = catalogue.assigned();
+        if (groups.isEmpty() || !census.isDone()) {
+            return;
+        }
+        boolean allLed = groups.stream()
+                .allMatch(group -> context.router().leader(group.number()).isPresent());
+        if (received.isEmpty()
+                || context.ticker()
+                                .since(censusAt)
+                                .compareTo(
+                                        allLed
+                                                ? CENSUS_INTERVAL
+                                                : context.config().refresh())
+                        >= 0) {
+            censusAt = context.ticker().nanos();
+            census = context.census().take().thenAcceptAsync(this::record, context.executor());
+        }
+    }
+
+    private void record(Map<NodeId, NodeState> states) {
+        received = states;
+        SpaceHealth health = health();
+        Map<Integer, GroupReport> leaders = new HashMap<>();
+        health.catalogue()
+                .assigned()
+                .forEach(group ->
+                        health.leader(group.number()).ifPresent(leader -> leaders.put(group.number(), leader)));
+        Map<NodeId, Duration> measured = Optional.ofNullable(states.get(first.self()))
+                .map(NodeState::roundTrips)
+                .orElse(Map.of());
+        context.router()
+                .update(
+                        leaders,
+                        states.keySet().stream()
+                                .collect(Collectors.toMap(node -> node, node -> measured.getOrDefault(node, STEP))));
+    }
+
+    /** Called after the last step. */
+    CompletableFuture<?> close() {
+        stores.withdraw(_ -> true);
+        system.group.close();
+        hosted.values().stream()
+                .filter(each -> !each.opening.result().isDone())
+                .forEach(each -> CompletableFuture.delayedExecutor(OPENING_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                        .execute(each.opening.abort()));
+        return CompletableFuture.allOf(
+                hosted.values().stream().map(each -> each.close(false)).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Refreshes an open group, and runs its reconciler while this node leads it. */
+    private final class Reconciliation {
+        private final int number;
+        private final OpenSpace group;
+        private CompletableFuture<?> running = DONE;
+        private long term = -1;
+        private long startedAt;
+
+        Reconciliation(int number, OpenSpace group) {
+            this.number = number;
+            this.group = group;
+        }
+
+        void step(Catalogue catalogue) {
+            group.refresh(catalogue);
+            Replicator.Status status = group.controller();
+            if (status.role() != Role.LEADER) {
+                errors.remove(number);
+            } else if (status.term() != term
+                    || (running.isDone() && context.ticker().since(startedAt).compareTo(STEP) >= 0)) {
+                term = status.term();
+                startedAt = context.ticker().nanos();
+                running = context.then(DONE, _ -> group.reconcile(catalogue, status.term()))
+                        .whenComplete((_, failure) -> {
+                            if (failure == null || !ready.containsKey(number)) {
+                                errors.remove(number);
+                            } else if (errors.put(number, Failures.message(failure)) == null) {
+                                LOG.warn("Failed to reconcile group {}; retrying in 1 s", number, failure);
+                            }
+                        });
+            }
+        }
+    }
+
+    /** A replica from the start of its opening to the end of its closing. */
+    private final class Hosted {
+        private final Space space;
+        private final int number;
+        private final int seededBy;
+        private final Replicas.Opening opening;
+        private @Nullable Reconciliation open;
+        private @Nullable CompletableFuture<?> closing;
+
+        Hosted(Space space, Group group, Optional<StoreMachine> parent) {
+            this.space = space;
+            this.number = group.number();
+            this.seededBy = parent.isPresent() ? group.parent() : 0;
+            this.opening = replicas.open(space, group, parent);
+            opening.result().whenComplete((_, _) -> wake.run());
+        }
+
+        String advice() {
+            return "Space " + space.name() + " cannot be used. To resync it from the other nodes, delete spaces/"
+                    + number + " in the data folder, or: ./meridian up --rejoin " + first.self();
+        }
+
+        /** Returns whether it is closed. */
+        boolean step(Catalogue catalogue) {
+            if (closing != null) {
+                return closing.isDone();
+            }
+            boolean inUse = hosted.values().stream()
+                    .anyMatch(child ->
+                            child.seededBy == number && !child.opening.result().isDone());
+            if (catalogue.isDeleted(number) && !inUse) {
+                opening.abort().run();
+                close(true);
+            } else if (opening.result().isCompletedExceptionally()) {
+                replicas.fail(advice(), opening.result().exceptionNow());
+            } else if (opening.result().isDone()) {
+                OpenSpace group = opening.result().join();
+                if ((group.isRemoved() || group.isStopped()) && !inUse) {
+                    LOG.info(
+                            "The replica of group {} {}",
+                            number,
+                            group.isRemoved() ? "was removed from it; deleting it" : "has stopped; opening it again");
+                    close(group.isRemoved());
+                } else {
+                    serve(group, catalogue);
+                }
+            }
+            return false;
+        }
+
+        private void serve(OpenSpace group, Catalogue catalogue) {
+            if (open == null) {
+                open = new Reconciliation(number, group);
+                if (group instanceof RaftSpace raft) {
+                    raft.control().onSealed(wake);
+                }
+            }
+            open.step(catalogue);
+            if (group.knowsUsers(space)) {
+                if (space.isEverywhere()) {
+                    stores.offer(space, first, group::store);
+                }
+                ready.put(number, group);
+            }
+        }
+
+        CompletableFuture<?> close(boolean delete) {
+            if (closing == null) {
+                stores.withdraw(served -> served == number);
+                ready.remove(number);
+                errors.remove(number);
+                closing = opening.result()
+                        .handleAsync(
+                                (group, _) -> {
+                                    Optional.ofNullable(group).ifPresent(OpenSpace::close);
+                                    if (delete) {
+                                        replicas.delete(number);
+                                    }
+                                    return true;
+                                },
+                                context.executor())
+                        .exceptionally(failure -> {
+                            replicas.fail(advice(), failure);
+                            return false;
+                        });
+                closing.thenRun(wake);
+            }
+            return closing;
         }
     }
 }

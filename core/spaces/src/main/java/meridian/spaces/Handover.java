@@ -4,12 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.protocol.ReplicaStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.server.Refusal;
 
 /**
- * Decides whether a space can do without a member. {@link Placer}, {@link Reconciler} and {@link AcceptorChanges} do the work.
+ * Decides whether a group can do without a member. {@link Placer}, {@link Reconciler} and {@link AcceptorChanges} do the work.
  *
  * @param staying the other members that are not draining
  */
@@ -50,7 +52,7 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
     }
 
     private VoterPlacement placement() {
-        return new VoterPlacement(space.home(), space.survival());
+        return space.placement(status.getHome().isEmpty() ? space.home() : status.getHome());
     }
 
     private boolean isReplaceable() {

@@ -3,11 +3,13 @@ package meridian.spaces;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.paxos.Proposer;
 import meridian.raft.Member;
+import meridian.store.shard.GroupReport;
 
 /**
  * A node's progress report.
@@ -20,9 +22,10 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
     /** A replica that is further behind does not count. */
     private static final long BEHIND_MAX = 1000;
 
-    record Progress(long incarnation, long applied, Proposer.Counts proposer) {
-        Progress(long incarnation, long applied) {
-            this(incarnation, applied, Proposer.Counts.NONE);
+    /** @param report only of a group that not all nodes have */
+    record Progress(long incarnation, long applied, Proposer.Counts proposer, Optional<GroupReport> report) {
+        Progress(long incarnation, long applied, Proposer.Counts proposer) {
+            this(incarnation, applied, proposer, Optional.empty());
         }
     }
 
@@ -45,6 +48,7 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
                 .varint(each.proposer.failures()));
         out.varint(roundTrips.size());
         roundTrips.forEach((node, time) -> out.text(node.name()).varint(time.toNanos()));
+        groups.forEach((number, each) -> each.report.ifPresent(report -> report.write(out.varint(number))));
         return out.toArray();
     }
 
@@ -61,6 +65,12 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
         }
         for (int left = in.count(); left > 0; left--) {
             state.roundTrips.put(new NodeId(in.text()), Duration.ofNanos(in.varint()));
+        }
+        while (in.hasMore()) {
+            state.groups.computeIfPresent(
+                    in.number(),
+                    (_, each) -> new Progress(
+                            each.incarnation, each.applied, each.proposer, Optional.of(GroupReport.read(in))));
         }
         return state;
     }

@@ -1,11 +1,11 @@
 package meridian.spaces;
 
 import java.util.concurrent.CompletableFuture;
-import meridian.base.Disk;
+import java.util.function.Consumer;
 import meridian.raft.Replicator;
 import meridian.store.Store;
 
-/** A node's part in a space of either kind. */
+/** A node's part in a group of either kind. */
 interface OpenSpace extends AutoCloseable {
     Store store();
 
@@ -26,7 +26,12 @@ interface OpenSpace extends AutoCloseable {
     CompletableFuture<?> reconcile(Catalogue catalogue, long term);
 
     /** For a backup. Blocks. */
-    void export(Disk.Appender out, Disk disk);
+    void export(Consumer<byte[]> out);
+
+    /** Whether it must be closed and opened again. */
+    default boolean isStopped() {
+        return false;
+    }
 
     /** Whether this replica was removed from the space. */
     default boolean isRemoved() {

@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Bytes;
-import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.component.NodeContext;
@@ -39,12 +39,12 @@ final class PaxosSpace implements OpenSpace, Registers {
     private final Proposer proposer;
     private final AcceptorChanges changes;
     private final Store store;
-    private volatile Access access;
+    private final Supplier<Access> access;
     private volatile boolean hasQuorum = true;
     private CompletableFuture<?> catchingUp = DONE;
     private CompletableFuture<?> probe = DONE;
 
-    PaxosSpace(Space space, SystemGroup first, SpacesConfig config, NodeContext node, ProgressPoller census) {
+    PaxosSpace(Space space, Group group, SystemGroup first, SpacesConfig config, NodeContext node, Census census) {
         this.space = space;
         this.first = first;
         this.config = config;
@@ -52,14 +52,15 @@ final class PaxosSpace implements OpenSpace, Registers {
         Consumer<Throwable> fatal = cause -> node.fail("space " + space.name(), cause);
         incarnation = SpaceFolder.incarnation(
                 space,
+                group,
                 first,
-                folder,
-                node.ports(),
-                () -> RocksRegisters.create(
-                        folder, config.storage(), node.ports().disk()));
+                node,
+                _ -> RocksRegisters.create(
+                        folder, config.storage(node.encryption()), node.ports().disk()));
         acceptor = new AcceptorThread(
                 incarnation,
-                new RocksRegisters(folder, config.storage(), node.ports().disk()),
+                new RocksRegisters(
+                        folder, config.storage(node.encryption()), node.ports().disk()),
                 fatal);
         links = new GroupTransport(node.links(), space.number());
         links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.respond(batch));
@@ -70,7 +71,7 @@ final class PaxosSpace implements OpenSpace, Registers {
         proposer = new Proposer(
                 thread, new Proposer.Limits(first.store().requests().timeout(), WRITERS_MAX, config.memory()));
         changes = new AcceptorChanges(space.number(), new CatalogueChanges(first, config), census, this::migrate);
-        access = first.control().access().forKeysOf(space.permissionKind());
+        access = first.accessTo(space);
         store = new RegisterStore(this, first.control().store(), first.limits(space));
         sweepLater();
     }
@@ -114,13 +115,7 @@ final class PaxosSpace implements OpenSpace, Registers {
 
     @Override
     public Access access() {
-        Access all = first.control().access();
-        Access own = access;
-        if (own.revision() != all.revision()) {
-            own = all.forKeysOf(space.permissionKind());
-            access = own;
-        }
-        return own;
+        return access.get();
     }
 
     @Override
@@ -183,7 +178,7 @@ final class PaxosSpace implements OpenSpace, Registers {
     }
 
     @Override
-    public void export(Disk.Appender out, Disk disk) {
+    public void export(Consumer<byte[]> out) {
         SpaceBackup.write(this, out);
     }
 

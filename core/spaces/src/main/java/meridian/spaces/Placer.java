@@ -1,8 +1,10 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,9 +14,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.cluster.VoterPlacement;
 
 /**
- * Decides which nodes are to vote in each Raft space, on the leader of the system group. It only changes the catalogue; each
+ * Decides which nodes are to vote in each Raft group, on the leader of the system group. It only changes the catalogue; each
  * group's {@link Reconciler} follows. A vote moves only if its node is unavailable or the placement rules require it.
  *
  * @param sites of the members that are not draining
@@ -28,23 +31,54 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
     /** @param groups the current voters, by the numbers of the groups that have a leader; others could not follow */
     Catalogue place(Catalogue catalogue, Map<Integer, Set<NodeId>> groups) {
         Map<NodeId, Integer> votes = new HashMap<>();
-        catalogue.voters().values().forEach(nodes -> nodes.forEach(node -> votes.merge(node, 1, Integer::sum)));
+        catalogue
+                .groups()
+                .values()
+                .forEach(group -> group.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
+        Set<NodeId> receiving = receiving(catalogue, groups);
         Catalogue next = catalogue;
-        for (Space space : catalogue.spaces()) {
-            Set<NodeId> voting = groups.get(space.number());
-            Set<NodeId> before = catalogue.votersOf(space.number());
-            Set<NodeId> after = voting == null ? before : voters(space, before, voting, votes);
-            if (!after.equals(before)) {
+        for (Group group : catalogue.groups().values()) {
+            Set<NodeId> voting = groups.get(group.number());
+            // The children of a split start from the parent's replicas, so those stay.
+            if (voting == null || group.isSplitting()) {
+                continue;
+            }
+            Space space = catalogue.spaceOf(group);
+            Set<NodeId> before = group.voters();
+            Set<NodeId> after = voters(space.placement(group.home()), before, voting, votes);
+            List<NodeId> copies = after.stream()
+                    .filter(node -> !space.isEverywhere() && !before.contains(node) && !voting.contains(node))
+                    .toList();
+            if (!after.equals(before) && Collections.disjoint(receiving, copies)) {
+                receiving.addAll(copies);
                 before.forEach(node -> votes.merge(node, -1, Integer::sum));
                 after.forEach(node -> votes.merge(node, 1, Integer::sum));
-                next = next.withVoters(space.number(), after);
+                next = next.withVoters(group.number(), after);
             }
         }
         return next;
     }
 
-    private Set<NodeId> voters(Space space, Set<NodeId> wanted, Set<NodeId> voting, Map<NodeId, Integer> votes) {
-        VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
+    /** The nodes to which a replica is being copied. Each receives one at a time. */
+    Set<NodeId> receiving(Catalogue catalogue, Map<Integer, Set<NodeId>> groups) {
+        return catalogue.assigned().stream()
+                .filter(group -> alive.containsAll(group.voters()))
+                .flatMap(group -> group.voters().stream()
+                        .filter(node -> !groups.getOrDefault(group.number(), group.voters())
+                                .contains(node)))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Whether these voters meet the rules, so that none of them would be moved. */
+    boolean keeps(VoterPlacement placement, Set<NodeId> voters) {
+        return placement.isMetBy(sites.stream()
+                        .filter(site -> voters.contains(site.node()))
+                        .toList())
+                && voters(placement, voters, voters, Map.of()).equals(voters);
+    }
+
+    private Set<NodeId> voters(
+            VoterPlacement placement, Set<NodeId> wanted, Set<NodeId> voting, Map<NodeId, Integer> votes) {
         List<Site> candidates = sites.stream()
                 .filter(site -> voting.contains(site.node()) || alive.contains(site.node()))
                 .sorted(Comparator.comparing(
@@ -53,7 +87,7 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
                                 .thenComparing(node -> !wanted.contains(node))
                                 .thenComparing(node -> !voting.contains(node))
                                 .thenComparingLong(node ->
-                                        distance.apply(space.home(), node).dividedBy(DISTANCE_STEP))
+                                        distance.apply(placement.home(), node).toNanos() / DISTANCE_STEP.toNanos())
                                 .thenComparingInt(node -> votes.getOrDefault(node, 0))
                                 .thenComparing(Comparator.naturalOrder())))
                 .toList();

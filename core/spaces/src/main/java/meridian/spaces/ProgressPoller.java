@@ -11,7 +11,7 @@ import meridian.cluster.Rpc;
 import meridian.net.Service;
 
 /** Polls all nodes for the progress of their replicas. Concurrent callers share one round. */
-final class ProgressPoller {
+final class ProgressPoller implements Census {
     private static final Rpc.Spec<Boolean, NodeState> PROGRESS = new Rpc.Spec<>(
             Service.named("spaces-progress", Service.Lane.URGENT),
             Rpc.Codec.json(Boolean.class),
@@ -32,8 +32,8 @@ final class ProgressPoller {
         return roundTrips;
     }
 
-    /** Without the nodes that do not respond. */
-    synchronized CompletableFuture<Map<NodeId, NodeState>> take() {
+    @Override
+    public synchronized CompletableFuture<Map<NodeId, NodeState>> take() {
         if (round.isDone()) {
             round = rpc.callAll(true, TIMEOUT);
         }

@@ -1,10 +1,10 @@
 package meridian.spaces;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -16,6 +16,7 @@ import meridian.raft.UnstartedMember;
 import meridian.store.GroupControl;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.store.shard.Recovery;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,15 +39,17 @@ final class Reconciler {
     private final int number;
     private final GroupControl group;
     private final SystemGroup first;
-    private final ProgressPoller census;
+    private final GroupContext context;
+    private final Recovery recovery;
     private long lastTerm;
     private int pollsLeft = POLLS_BEFORE_HAND_OVER;
 
-    Reconciler(int number, GroupControl group, SystemGroup first, ProgressPoller census) {
+    Reconciler(int number, GroupControl group, GroupContext context, Recovery recovery) {
         this.number = number;
         this.group = group;
-        this.first = first;
-        this.census = census;
+        this.first = context.first();
+        this.context = context;
+        this.recovery = recovery;
     }
 
     /** Called on the group's leader about once a second, after the previous step has finished. */
@@ -56,38 +59,67 @@ final class Reconciler {
             pollsLeft = POLLS_BEFORE_HAND_OVER;
         }
         if (number == 0) {
-            return goHome(catalogue.home(), catalogue);
+            return goHome(catalogue.home(), Optional.empty(), catalogue);
         }
         return catalogue
-                .space(number)
-                .<CompletableFuture<?>>map(space -> step(space, catalogue))
+                .group(number)
+                .<CompletableFuture<?>>map(entry -> step(entry, catalogue))
                 .orElse(NOTHING);
     }
 
-    private CompletableFuture<?> step(Space space, Catalogue catalogue) {
-        if (first.control().access().revision() > group.access().revision()) {
-            return group.adopt(first.control().access().forKeysOf(space.permissionKind()));
+    private CompletableFuture<?> step(Group entry, Catalogue catalogue) {
+        boolean sealed = group.machine().shard().sealed();
+        if (!sealed && first.control().access().revision() > group.access().revision()) {
+            return group.adopt(first.accessTo(catalogue.spaceOf(entry)).get());
         }
-        if (first.control().featureLevel() > group.featureLevel()) {
+        if (!sealed && first.control().featureLevel() > group.featureLevel()) {
             return group.adoptFeatureLevel(first.control().featureLevel());
         }
-        Store.Members members = group.store().status().members();
+        // Waiting behind a stalled lock would hold up the shard's other transactions.
+        if (!sealed && entry.isSplitting() && !recovery.isStalled()) {
+            LOG.info("Sealing shard {} for its split into {}", number, entry.children());
+            return context.admin().seal(number);
+        }
+        Store.Members members = members();
         Set<NodeId> draining = first.draining().get();
         for (Member node : first.members()) {
-            if (!members.has(node.peer()) && !draining.contains(node.node())) {
+            if (isWanted(node.node(), catalogue) && !members.has(node.peer()) && !draining.contains(node.node())) {
                 return group.store().addMember(new UnstartedMember(node.peer(), true));
             }
         }
+        Optional<Address> gone = unwanted(catalogue).findFirst();
+        return context.then(
+                moveVote(catalogue),
+                _ -> gone.isPresent()
+                        ? remove(gone.get(), catalogue)
+                        : goHome(entry.home(), entry.nodes().leader(), catalogue));
+    }
 
-        Optional<Address> gone = Stream.concat(
+    private Store.Members members() {
+        return new Store.Members(
+                group.store().group().members(), group.machine().unstarted());
+    }
+
+    private boolean isWanted(NodeId node, Catalogue catalogue) {
+        return catalogue
+                .group(number)
+                .map(entry -> catalogue.spaceOf(entry).isEverywhere()
+                        || entry.voters().contains(node))
+                .orElse(true);
+    }
+
+    /** Former nodes of the cluster, and replicas that are not wanted and no longer vote. */
+    private Stream<Address> unwanted(Catalogue catalogue) {
+        Store.Members members = members();
+        Set<NodeId> voting = Member.voters(members.started());
+        List<Address> kept = first.members().stream()
+                .filter(each -> voting.contains(each.node()) || isWanted(each.node(), catalogue))
+                .map(Member::peer)
+                .toList();
+        return Stream.concat(
                         members.started().stream().map(Member::peer),
                         members.unstarted().stream().map(UnstartedMember::peer))
-                .filter(peer -> !isNode(peer))
-                .findFirst();
-        if (gone.isPresent()) {
-            return then(moveVote(catalogue), _ -> remove(gone.get(), catalogue));
-        }
-        return then(moveVote(catalogue), _ -> goHome(space.home(), catalogue));
+                .filter(peer -> !kept.contains(peer));
     }
 
     private boolean isNode(Address peer) {
@@ -101,7 +133,7 @@ final class Reconciler {
                 || wanted.equals(Member.voters(group.store().group().members()))) {
             return NOTHING;
         }
-        return then(
+        return context.then(
                 first.control().catchUp(),
                 reply -> reply instanceof Reply.Done<Boolean> ? survey(first.catalogue(), this::moveVote) : NOTHING);
     }
@@ -109,7 +141,7 @@ final class Reconciler {
     private CompletableFuture<?> moveVote(SpaceHealth survey, Replicator.Status status) {
         Set<NodeId> wanted = survey.catalogue().votersOf(number);
         Set<NodeId> ready = status.members().stream()
-                .filter(each -> survey.isReady(number, each, status))
+                .filter(each -> survey.isReady(number, each, status.committed()))
                 .map(Member::node)
                 .collect(Collectors.toSet());
         return VoteChange.next(Member.voters(status.members()), wanted, ready, status.self())
@@ -133,23 +165,25 @@ final class Reconciler {
         if (peer.equals(first.raft().self().peer())) {
             return survey(catalogue, (survey, status) -> handOver(survey, status, each -> isNode(each.peer())));
         }
-        return then(
+        return context.then(
                 first.control().catchUp(),
-                reply -> reply instanceof Reply.Done<Boolean> && !isNode(peer)
+                reply -> reply instanceof Reply.Done<Boolean>
+                                && unwanted(first.catalogue()).anyMatch(peer::equals)
                         ? group.store().removeMember(peer)
                         : NOTHING);
     }
 
-    private CompletableFuture<?> goHome(String home, Catalogue catalogue) {
-        if (home.isEmpty() || catalogue.region(first.raft().self().node()).equals(home)) {
+    private CompletableFuture<?> goHome(String home, Optional<NodeId> preferred, Catalogue catalogue) {
+        boolean atHome = home.isEmpty() || catalogue.region(first.self()).equals(home);
+        if (atHome && preferred.orElse(first.self()).equals(first.self())) {
             return NOTHING;
         }
         return survey(catalogue, (survey, status) -> {
+            Predicate<Member> eligible = each -> catalogue.region(each.node()).equals(home)
+                    && (number == 0 || catalogue.votersOf(number).contains(each.node()));
             Optional<Member> target = successor(
-                    survey,
-                    status,
-                    each -> catalogue.region(each.node()).equals(home)
-                            && (number == 0 || catalogue.votersOf(number).contains(each.node())));
+                            survey, status, eligible.and(each -> preferred.equals(Optional.of(each.node()))))
+                    .or(() -> atHome ? Optional.empty() : successor(survey, status, eligible));
             pollsLeft = Math.max(pollsLeft - 1, target.isPresent() ? 0 : POLLS_BEFORE_HAND_OVER);
             return pollsLeft == 0 ? handOver(target.orElseThrow()) : NOTHING;
         });
@@ -159,7 +193,7 @@ final class Reconciler {
         return status.members().stream()
                 .filter(each -> !each.learner()
                         && wanted.test(each)
-                        && survey.isReady(number, each, status)
+                        && survey.isReady(number, each, status.committed())
                         && survey.reachesMajority(each, status))
                 .findFirst();
     }
@@ -179,13 +213,7 @@ final class Reconciler {
     private CompletableFuture<?> survey(
             Catalogue catalogue, BiFunction<SpaceHealth, Replicator.Status, CompletableFuture<?>> next) {
         Replicator.Status before = group.store().group();
-        return then(census.take(), received -> next.apply(new SpaceHealth(catalogue, received), before));
-    }
-
-    /** Not on the event loop that delivers the response: Ratis may block its caller. */
-    private static <T> CompletableFuture<?> then(
-            CompletableFuture<T> requested, Function<T, CompletableFuture<?>> next) {
-        return requested.thenComposeAsync(
-                response -> next.apply(response).thenApply(_ -> true), Thread::startVirtualThread);
+        return context.then(
+                context.census().take(), received -> next.apply(new SpaceHealth(catalogue, received), before));
     }
 }

@@ -1,6 +1,5 @@
 package meridian.spaces;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -8,29 +7,34 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import meridian.access.Access;
 import meridian.access.AccessConfig;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.component.AdminAuth;
+import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
-import meridian.component.Problem;
 import meridian.component.RunningComponent;
-import meridian.paxos.AcceptorId;
+import meridian.net.Service;
 import meridian.paxos.Proposer;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
-import meridian.raft.Member;
+import meridian.raft.Failures;
 import meridian.raft.RaftConfig;
 import meridian.raft.Replicator;
 import meridian.server.AdminHandler;
@@ -38,9 +42,10 @@ import meridian.server.AdminResponse;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
+import meridian.store.MachineThreads;
 import meridian.store.Reply;
-import meridian.store.Store;
 import meridian.store.StoreConfig;
+import meridian.store.shard.Router;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,11 +56,21 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private static final String RESTORING =
             "the spaces of a backup wait for all members to run, restored from the same one";
 
+    private static final Service FORWARD = Service.named("spaces-forward", Service.Lane.BULK);
+    private static final Duration RELEASE_MAX = Duration.ofSeconds(5);
+    private static final Duration RELEASE_POLL = Duration.ofMillis(100);
+
+    private final Semaphore wake = new Semaphore(0);
+    private final Thread thread = Thread.ofVirtual().name("spaces").unstarted(this::run);
+    private final GroupContext context;
+    private final PlacementJob placement;
+    private final ProgressPoller census;
     private final SystemGroup first;
     private final GroupHost host;
     private final CatalogueChanges changes;
     private final AdminAuth guard;
     private final NodeContext node;
+    private volatile boolean closing;
 
     RunningSpaces(SpacesConfig config, NodeContext node) {
         this.first = new SystemGroup(
@@ -65,24 +80,75 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 node.use(AccessConfig.class),
                 () -> node.cluster().nodes(ClusterMember::draining),
                 () -> node.cluster().nodes(member -> node.cluster().isDeadFor(member.node(), config.replaceAfter())));
-        this.host = new GroupHost(first, config, node);
-        this.changes = new CatalogueChanges(first, config);
         this.node = node;
+        Router router = new Router(
+                first.control(),
+                new Memo<>(first::catalogue, Catalogue::layout),
+                this::forward,
+                first.store(),
+                new MachineThreads(first.store().reads(), Thread.ofVirtual()),
+                node.ports());
+        this.context = new GroupContext(
+                first,
+                config,
+                this::takeCensus,
+                router,
+                Thread::startVirtualThread,
+                node.ports().ticker());
+        this.host = new GroupHost(
+                context, new NodeReplicas(context, node), node.cluster().self(), wake::release);
+        this.census = new ProgressPoller(node.cluster(), host::progress, SpaceBackup.id(node));
+        this.placement = new PlacementJob(host, context);
+        this.changes = context.changes();
         this.guard = new AdminAuth(node);
+    }
+
+    private CompletableFuture<Map<NodeId, NodeState>> takeCensus() {
+        return census.take();
+    }
+
+    private CompletableFuture<Outcome<byte[]>> forward(NodeId to, byte[] request, Duration timeout) {
+        return node.links()
+                .call(to, FORWARD, request, timeout)
+                .thenApply(Outcome::applied)
+                .exceptionally(Failures::outcome);
     }
 
     void start(Metrics metrics) throws InterruptedException {
         first.control().afterAccessChanges(this::spreadAccess);
-        metrics.observe(first::catalogue)
+        metrics.observe(this::overview)
                 .gauge(
                         "meridian.spaces",
                         "Spaces besides the default one",
-                        catalogue -> catalogue.spaces().size())
+                        all -> all.health().catalogue().spaces().size())
                 .gauge(
                         "meridian.spaces.leaderless",
                         "Spaces that are unavailable on this node or have no leader",
-                        catalogue -> leaderless(catalogue).size());
-        metrics.observe(host::proposers)
+                        all -> all.leaderless().size())
+                .gauge(
+                        "meridian.spaces.underreplicated",
+                        "Spaces in which a voter is missing",
+                        all -> all.underReplicated().size())
+                .gauge(
+                        "meridian.spaces.blocked",
+                        "Sharded spaces that are at their quota or have keys that stay locked",
+                        all -> all.full().size() + all.stalled().size())
+                .gauge(
+                        "meridian.spaces.replicas",
+                        "Replicas of spaces and shards that are assigned to this node",
+                        all -> all.health().catalogue().replicasOn(first.self()));
+        metrics.observe(context::router)
+                .counter(
+                        "meridian.transactions.committed",
+                        "Transactions across groups that this node has coordinated",
+                        Router::commits)
+                .counter(
+                        "meridian.transactions.aborted",
+                        "Attempts of transactions across groups that were aborted",
+                        Router::aborts);
+        metrics.observe(() -> host.progress().values().stream()
+                        .map(NodeState.Progress::proposer)
+                        .toList())
                 .counter(
                         "meridian.paxos.proposals",
                         "Proposals of this node in Paxos spaces",
@@ -99,33 +165,55 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         "meridian.paxos.failures",
                         "Proposals that ended as not applied or unknown",
                         all -> sum(all, Proposer.Counts::failures));
-        host.start();
+        try {
+            host.openExisting();
+        } catch (Refusal e) {
+            close();
+            throw e;
+        }
+        node.links()
+                .serve(FORWARD, (_, request) -> context.router().forwarding().serve(request));
+        thread.start();
         node.jobs().onLeader("place", Duration.ofSeconds(1), _ -> place());
+    }
+
+    private void run() {
+        CompletableFuture<?> restoring = CompletableFuture.completedFuture(true);
+        boolean hasBackup = SpaceBackup.id(node) != 0;
+        try {
+            while (!closing) {
+                Duration pause = host.step();
+                context.router().setDiskFull(node.diskAlarm().refusal().isPresent());
+                if (hasBackup && restoring.isDone()) {
+                    Optional<Catalogue> backup = SpaceBackup.pending(first.catalogue(), node);
+                    hasBackup = backup.isPresent();
+                    restoring = hasBackup
+                            ? census.take().thenCompose(received -> changes.restore(backup.get(), received))
+                            : CompletableFuture.runAsync(
+                                    () -> SpaceBackup.discardUnused(first, node), context.executor());
+                }
+                var _ = wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                wake.drainPermits();
+            }
+        } catch (InterruptedException | RuntimeException e) {
+            if (!closing) {
+                node.fail("failed to maintain spaces", e);
+            }
+        }
     }
 
     private void place() throws InterruptedException, ExecutionException {
         Catalogue catalogue = first.catalogue();
-        if (catalogue.spaces().isEmpty()) {
-            return;
-        }
-        Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
-        Map<Integer, Set<NodeId>> groups = new HashMap<>();
-        catalogue
-                .spaces()
-                .forEach(space -> host.group(space.number())
-                        .map(control -> control.store().group())
-                        .filter(group -> group.leader().filter(alive::contains).isPresent())
-                        .ifPresent(group -> groups.put(space.number(), Member.voters(group.members()))));
-        Map<List<?>, Duration> distances = new HashMap<>();
-        Catalogue next = new Placer(
-                        first.stayingSites(catalogue),
-                        alive,
-                        first.lost().get(),
-                        (region, member) -> distances.computeIfAbsent(
-                                List.of(region, member), _ -> distance(catalogue, region, member)))
-                .place(catalogue, groups);
-        if (!next.equals(catalogue)) {
-            changes.replace(catalogue, next).get();
+        if (!catalogue.spaces().isEmpty()) {
+            Map<List<?>, Duration> distances = new HashMap<>();
+            placement
+                    .step(new Placer(
+                            first.stayingSites(catalogue),
+                            node.cluster().nodes(ClusterMember::isAlive),
+                            first.lost().get(),
+                            (region, member) -> distances.computeIfAbsent(
+                                    List.of(region, member), _ -> distance(catalogue, region, member))))
+                    .get();
         }
     }
 
@@ -148,7 +236,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         return first.control()
                 .catchUp()
                 .thenCompose(current -> first.catalogue().spaces().stream()
-                        .filter(space -> space.paxos().isEmpty())
+                        .filter(space -> space.paxos().isEmpty() && !space.isInternal())
                         .map(this::spreadAccess)
                         .reduce(
                                 CompletableFuture.completedFuture(current instanceof Reply.Done<Boolean>),
@@ -156,11 +244,14 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     private CompletableFuture<Boolean> spreadAccess(Space space) {
-        return host.group(space.number())
-                .map(group -> group.adopt(first.control().access().forKeysOf(space.permissionKind())))
-                .orElseGet(() -> CompletableFuture.completedFuture(Reply.unknown("it is not open here")))
+        Access access = first.accessTo(space).get();
+        Optional<CompletableFuture<? extends Reply<?>>> adoption = space.isEverywhere()
+                ? host.group(space.number()).map(group -> group.adopt(access))
+                : Optional.ofNullable(context.router().layout().spaces().get(space.name()))
+                        .map(keys -> context.admin().adopt(keys, access));
+        return adoption.orElseGet(() -> CompletableFuture.completedFuture(Reply.unknown("it is not open here")))
                 .thenApply(reply -> {
-                    if (reply instanceof Reply.Done<Long>) {
+                    if (reply instanceof Reply.Done<?>) {
                         return true;
                     }
                     LOG.warn("a change of users or roles is not in force in space {} yet: {}", space.name(), reply);
@@ -176,10 +267,19 @@ final class RunningSpaces implements Spaces, RunningComponent {
         return first.control()
                 .catchUp()
                 .thenCompose(current -> current instanceof Reply.Done<Boolean>
-                        ? host.released(request.getName())
-                                .thenCompose(_ -> host.census().take())
+                        ? CompletableFuture.runAsync(() -> awaitRelease(request.getName()), context.executor())
+                                .thenCompose(_ -> census.take())
                                 .thenCompose(received -> changes.create(request, received))
                         : CompletableFuture.completedFuture(current));
+    }
+
+    /** Until no member holds a deleted space of this name, or for as long as running nodes need to release it. */
+    private void awaitRelease(String name) {
+        long begin = context.ticker().nanos();
+        while (!first.catalogue().holders(name, first.nodes()).isEmpty()
+                && context.ticker().since(begin).compareTo(RELEASE_MAX) < 0) {
+            LockSupport.parkNanos(RELEASE_POLL.toNanos());
+        }
     }
 
     private boolean isRestoring() {
@@ -187,20 +287,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
-    public long exportBytes() {
-        return first.control().store().status().sizeOnDisk()
-                + first.catalogue().ofClients().stream()
-                        .flatMap(space -> host.store(space.number()).stream())
-                        .mapToLong(store -> store.status().sizeOnDisk())
-                        .sum();
-    }
-
-    @Override
-    public void export(Path folder) {
-        if (isRestoring()) {
-            throw new Refusal(RESTORING);
-        }
-        SpaceBackup.export(first, host, folder, node.ports());
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(new SpaceSource(this, context, host, node));
     }
 
     @Override
@@ -210,11 +298,21 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public CompletableFuture<Reply<Boolean>> setHome(String name, String region) {
-        return host.census().take().thenCompose(received -> changes.setHome(name, region, received));
+        return census.take().thenCompose(received -> changes.setHome(name, region, received));
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> setHome(String name, Bytes key, String region) {
+        return census.take().thenCompose(received -> changes.setHome(name, key, region, received));
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> split(String name, Bytes key) {
+        return placement.split(name, key);
     }
 
     private Optional<Replicator.Status> group(Space space) {
-        return host.store(space.number()).map(Store::group);
+        return host.space(space.number()).map(open -> open.store().group());
     }
 
     @Override
@@ -225,7 +323,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         Replicator.Status own = first.control().store().group();
         Map<Space, Optional<Replicator.Status>> groups = new LinkedHashMap<>();
         catalogue.spaces().forEach(space -> groups.put(space, group(space)));
-        return host.census().take().thenApply(received -> {
+        return census.take().thenApply(received -> {
             SpaceHealth survey = new SpaceHealth(catalogue, received);
             SurveyResponse.Builder all = SurveyResponse.newBuilder()
                     .addSpaces(survey.describe(
@@ -243,7 +341,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 all.addSpaces(group.map(open -> space.paxos()
                                 .map(paxos -> survey.describe(status, space.number(), paxos, own.members()))
                                 .orElseGet(() -> survey.describe(status, space.number(), open)))
-                        .orElseGet(status::build));
+                        .orElseGet(() -> space.isEverywhere() ? status.build() : survey.describe(status, space)));
             });
             catalogue.sitesOf(own.members()).stream()
                     .map(Site::region)
@@ -255,66 +353,43 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
+    public CompletableFuture<SurveyResponse> survey(Caller caller) {
+        return survey().thenApply(survey -> {
+            SurveyResponse.Builder visible = survey.toBuilder();
+            if (new Authorizer(first.control().access(), caller).admin().isPresent()) {
+                visible.getSpacesBuilderList()
+                        .forEach(space -> space.getShardsBuilderList()
+                                .forEach(shard -> shard.clearStart().clearEnd()));
+            }
+            return visible.build();
+        });
+    }
+
+    @Override
+    public boolean isLost(NodeId member) {
+        return node.cluster().isDeadFor(member, context.config().replaceAfter());
+    }
+
+    @Override
     public boolean exists(String name) {
         return first.catalogue().space(name).isPresent();
     }
 
     @Override
     public void listen(Spaces.Listener listener) {
-        host.listen(listener);
+        host.stores.listen(listener);
     }
 
-    private List<String> leaderless(Catalogue catalogue) {
-        return catalogue.spaces().stream()
-                .filter(space -> group(space).flatMap(Replicator.Status::leader).isEmpty())
-                .map(Space::name)
-                .toList();
+    private SpacesStatus overview() {
+        return new SpacesStatus(host, host.health(), node.cluster().nodes(ClusterMember::isAlive));
     }
 
     @Override
     public Optional<ComponentStatus> status() {
-        Catalogue catalogue = first.catalogue();
-        boolean behind = IntStream.rangeClosed(0, catalogue.lastNumber())
-                .boxed()
-                .flatMap(number -> host.group(number).stream())
-                .anyMatch(group -> group.store().age().isEmpty());
-        if (behind && leaderless(catalogue).isEmpty()) {
-            return Optional.of(new ComponentStatus(ComponentStatus.State.SYNCING, "catching up"));
-        }
-        if (catalogue.spaces().isEmpty()) {
-            return Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
-                    .filter(_ -> isRestoring());
-        }
-        List<String> leaderless = leaderless(catalogue);
-        if (!leaderless.isEmpty()) {
-            return Optional.of(new ComponentStatus(
-                            ComponentStatus.State.DEGRADED,
-                            "no leader or majority for " + String.join(", ", leaderless))
-                    .with(Problem.critical(
-                                    "No leader or majority for " + String.join(", ", leaderless),
-                                    "Reads and writes in these spaces fail until an election ends, or enough voters are back.")
-                            .with("meridian space list", "shows the voters")));
-        }
-        Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
-        String lacking = catalogue.spaces().stream()
-                .filter(space -> !voters(space).allMatch(alive::contains))
-                .map(Space::name)
-                .collect(Collectors.joining(", "));
-        return Optional.of(
-                lacking.isEmpty()
-                        ? new ComponentStatus(
-                                ComponentStatus.State.READY,
-                                catalogue.spaces().stream().map(Space::name).collect(Collectors.joining(", ")))
-                        : new ComponentStatus(ComponentStatus.State.DEGRADED, "a voter is missing in " + lacking));
-    }
-
-    private Stream<NodeId> voters(Space space) {
-        return space.paxos()
-                .map(paxos -> paxos.acceptors().stream().map(AcceptorId::node))
-                .orElseGet(() -> group(space).stream()
-                        .flatMap(group -> group.members().stream())
-                        .filter(member -> !member.learner())
-                        .map(Member::node));
+        return overview()
+                .status()
+                .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
+                        .filter(_ -> isRestoring()));
     }
 
     @Override
@@ -328,8 +403,17 @@ final class RunningSpaces implements Spaces, RunningComponent {
         return member.equals(node.links().self())
                 ? List.of()
                 : handovers(member).stream()
-                        .flatMap(each ->
-                                each.pending().map(reason -> each.space().name() + " " + reason).stream())
+                        .flatMap(each -> each
+                                .pending()
+                                .map(reason -> Map.entry(each.space().name(), reason))
+                                .stream())
+                        .collect(Collectors.groupingBy(Map.Entry::getKey, TreeMap::new, Collectors.toList()))
+                        .values()
+                        .stream()
+                        .map(groups -> groups.getFirst().getKey() + " "
+                                + (groups.size() > 1
+                                        ? "has " + groups.size() + " shards to move"
+                                        : groups.getFirst().getValue()))
                         .toList();
     }
 
@@ -339,10 +423,9 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 .filter(site -> !site.node().equals(member))
                 .toList();
         return survey().get().getSpacesList().stream()
-                .flatMap(status -> catalogue
-                        .space(status.getName())
-                        .map(space -> new Handover(member, first.nodes(), staying, space, status))
-                        .stream())
+                .flatMap(status -> catalogue.space(status.getName()).stream()
+                        .flatMap(space -> SpaceHealthText.groups(status).stream()
+                                .map(group -> new Handover(member, first.nodes(), staying, space, group))))
                 .toList();
     }
 
@@ -350,11 +433,20 @@ final class RunningSpaces implements Spaces, RunningComponent {
     public Map<String, AdminHandler> pages() {
         return Map.of(
                 "GET /survey",
-                guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, SpaceHealthText.json(survey().join()))));
+                guard.forUsers((_, caller) -> AdminResponse.json(
+                        AdminResponse.OK, SpaceHealthText.json(survey(caller).join()))));
     }
 
     @Override
     public void close() {
-        host.close();
+        closing = true;
+        wake.release();
+        try {
+            thread.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        context.router().close();
+        host.close().join();
     }
 }

@@ -2,10 +2,10 @@ package meridian.spaces;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.base.Address;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
-import meridian.base.NodeId;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.paxos.Configuration;
 import meridian.paxos.PaxosCodec;
 import meridian.raft.Member;
@@ -13,7 +13,7 @@ import meridian.raft.Member;
 /**
  * A keyspace's catalogue entry.
  *
- * @param number of its group; never reused
+ * @param number never reused; also that of its group, if it is {@link #isEverywhere everywhere}
  * @param port 0 for none
  * @param quotaBytes 0 for the default space's quota
  * @param accessRevision of users and roles at its creation. A replica behind this revision would admit any client
@@ -28,7 +28,8 @@ record Space(
         long quotaBytes,
         long accessRevision,
         List<Member> founders,
-        Optional<Configuration> paxos) {
+        Optional<Configuration> paxos,
+        Replication replication) {
     static final String KIND_PREFIX = "space:";
 
     /** The resource kind under which roles grant its keys. */
@@ -36,13 +37,39 @@ record Space(
         return KIND_PREFIX + name;
     }
 
+    boolean isEverywhere() {
+        return replication.copies() == 0;
+    }
+
+    boolean isInternal() {
+        return name.startsWith(Spaces.INTERNAL);
+    }
+
+    VoterPlacement placement(String region) {
+        return new VoterPlacement(region, survival, replication.copies());
+    }
+
     Space withHome(String region) {
-        return new Space(number, name, region, survival, port, quotaBytes, accessRevision, founders, paxos);
+        return new Space(
+                number, name, region, survival, port, quotaBytes, accessRevision, founders, paxos, replication);
+    }
+
+    Space with(Replication next) {
+        return new Space(number, name, home, survival, port, quotaBytes, accessRevision, founders, paxos, next);
     }
 
     Space with(Configuration acceptors) {
         return new Space(
-                number, name, home, survival, port, quotaBytes, accessRevision, founders, Optional.of(acceptors));
+                number,
+                name,
+                home,
+                survival,
+                port,
+                quotaBytes,
+                accessRevision,
+                founders,
+                Optional.of(acceptors),
+                replication);
     }
 
     void write(ByteWriter out) {
@@ -53,13 +80,7 @@ record Space(
                 .varint(port)
                 .varint(quotaBytes)
                 .varint(accessRevision)
-                .varint(founders.size());
-        founders.forEach(each -> out.text(each.node().name())
-                .u64(each.incarnation())
-                .text(each.peer().toString())
-                .text(each.client())
-                .text(each.metrics())
-                .bool(each.learner()));
+                .list(founders, each -> each.write(out));
         out.list(paxos.stream().toList(), each -> PaxosCodec.write(out, each));
     }
 
@@ -72,8 +93,8 @@ record Space(
                 in.number(),
                 in.varint(),
                 in.varint(),
-                in.list(() -> new Member(
-                        new NodeId(in.text()), in.u64(), Address.parse(in.text()), in.text(), in.text(), in.bool())),
-                in.list(() -> PaxosCodec.configuration(in)).stream().findFirst());
+                in.list(() -> Member.read(in)),
+                in.list(() -> PaxosCodec.configuration(in)).stream().findFirst(),
+                Replication.EVERYWHERE);
     }
 }

@@ -2,18 +2,23 @@ package meridian.spaces;
 
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Disk;
-import meridian.base.Environment;
+import meridian.base.Encryption;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
+import meridian.base.Randomness;
+import meridian.component.BackupSource;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.paxos.Acceptor;
@@ -28,16 +33,21 @@ import meridian.store.rocks.RocksRegisters;
 import meridian.store.rocks.SnapshotArchive;
 import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
+import meridian.store.state.View;
 
 /**
- * Backup files of spaces: a snapshot of each Raft space, the keys of each Paxos space, and the catalogue. A restored
- * node keeps them until its cluster has recreated the spaces under their old numbers.
+ * Spaces in a backup. A space's records are its catalogue entry, and then a name and rows for each group. The default space also has
+ * the whole catalogue.
+ *
+ * <p>The restore of a cluster turns them into files of those names. A restored node keeps these until its cluster has recreated the
+ * spaces under their old numbers.
  */
 public final class SpaceBackup {
+    public static final String KIND = "space";
     public static final String DEFAULT = "default.snapshot";
     private static final String CATALOGUE = "catalogue";
-    private static final String SNAPSHOT = ".snapshot";
-    private static final String REGISTERS = ".registers";
+    static final String SNAPSHOT = ".snapshot";
+    static final String REGISTERS = ".registers";
     private static final String PLACED = "restored";
     private static final StorageConfig MEMORY = new StorageConfig(8 << 20, 8 << 20, 1 << 20, 1);
     private static final int READS_AT_ONCE = 16;
@@ -45,49 +55,46 @@ public final class SpaceBackup {
 
     private SpaceBackup() {}
 
-    private static String name(Space space) {
-        return "space-" + space.number() + (space.paxos().isPresent() ? REGISTERS : SNAPSHOT);
+    static String name(Space space, int group) {
+        return "space-" + group + (space.paxos().isPresent() ? REGISTERS : SNAPSHOT);
     }
 
-    static void export(SystemGroup first, GroupHost host, Path folder, Environment ports) {
-        Disk disk = ports.disk();
-        HttpException.unless(first.control().catchUp());
-        Catalogue all = first.catalogue();
-        List<Space> spaces = all.ofClients();
-        for (Space space : spaces) {
-            try (Disk.Appender out = disk.create(folder.resolve(name(space)))) {
-                host.space(space.number())
-                        .orElseThrow(() -> new Refusal("space " + space.name() + " is not open on this node"))
-                        .export(out, disk);
+    static StoreMachine openScratch(Path folder, Encryption encryption, Disk disk) {
+        return StoreMachine.open(folder, MEMORY.with(encryption), disk);
+    }
+
+    static void write(String name, BackupSource.Records out, Consumer<Consumer<byte[]>> rows) {
+        out.write(Bytes.utf8(name).array());
+        rows.accept(out::write);
+        out.writeEmpty();
+    }
+
+    static void write(Catalogue catalogue, BackupSource.Records out, Randomness randomness) {
+        write(
+                CATALOGUE,
+                out,
+                rows -> rows.accept(new ByteWriter(1 << 10)
+                        .raw(catalogue.encode().array())
+                        .u64(randomness.nextLong())
+                        .toArray()));
+    }
+
+    static void write(GroupControl group, Consumer<byte[]> out) {
+        HttpException.unless(group.catchUp());
+        write(group.machine(), out);
+    }
+
+    static void write(StoreMachine machine, Consumer<byte[]> out) {
+        try (View view = machine.view()) {
+            if (view.alarms().stream().anyMatch(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)) {
+                throw new Refusal("replicas differ: see meridian alarm");
             }
         }
-        // Written last, since no space may have newer users than the system group.
-        try (Disk.Appender out = disk.create(folder.resolve(DEFAULT))) {
-            write(first.control(), out, disk);
-        }
-        if (!spaces.isEmpty()) {
-            Bytes catalogue = new Catalogue(all.home(), all.lastNumber(), List.of(), spaces).encode();
-            disk.replace(
-                    folder.resolve(CATALOGUE),
-                    new ByteWriter(1 << 10)
-                            .raw(catalogue.array())
-                            .u64(ports.randomness().nextLong())
-                            .toArray());
-        }
-    }
-
-    static void write(GroupControl group, Disk.Appender out, Disk disk) {
-        HttpException.unless(group.catchUp());
-        if (group.store().status().alarms().stream().anyMatch(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)) {
-            throw new Refusal("replicas differ: see meridian alarm");
-        }
-        try (StateMachine.Snapshot snapshot = group.store().snapshot()) {
-            new SnapshotArchive(disk).write(snapshot, (piece, _) -> out.write(piece));
-        }
+        machine.exportRows(out);
     }
 
     /** Writes each key's value from a quorum read. */
-    static void write(Registers registers, Disk.Appender out) {
+    static void write(Registers registers, Consumer<byte[]> out) {
         for (Optional<KeyRange> rest = Optional.of(KeyRange.from(Bytes.EMPTY)); rest.isPresent(); ) {
             Proposer.Page page = await(registers.list(rest.get()));
             page.keys().stream()
@@ -102,10 +109,7 @@ public final class SpaceBackup {
                                 .u64(content.modRevision())
                                 .u64(content.version())
                                 .toArray();
-                        out.write(new ByteWriter(Long.BYTES + row.length)
-                                .u64(row.length)
-                                .raw(row)
-                                .toArray());
+                        out.accept(row);
                     });
             rest = page.rest();
         }
@@ -118,16 +122,51 @@ public final class SpaceBackup {
         throw new Refusal("a Paxos space cannot be read: " + requested.join());
     }
 
-    /** Converts a backup file to a node's local state of the space. Throws on failure. */
-    public static void load(Path file, Path folder, Disk disk) {
+    /** Turns the records of a space into files in the folder, for nodes with this encryption. */
+    public static void unpack(Iterator<byte[]> records, Path folder, Encryption encryption, Disk disk) {
+        // The catalogue entry, which the whole catalogue repeats.
+        records.next();
+        while (records.hasNext()) {
+            String name = Bytes.wrap(records.next()).toUtf8();
+            Refusal.unless(name.matches("\\w[\\w.-]*"), "The backup has an invalid file name.");
+            Stream<byte[]> rows = BackupSource.untilEmpty(records);
+            try (Disk.Appender out = disk.create(folder.resolve(name))) {
+                if (name.endsWith(SNAPSHOT)) {
+                    archive(rows.iterator(), out, folder.resolve("state"), encryption, disk);
+                } else if (name.endsWith(REGISTERS)) {
+                    rows.map(encryption::encrypt)
+                            .forEach(row -> out.write(new ByteWriter(Long.BYTES + row.length)
+                                    .u64(row.length)
+                                    .raw(row)
+                                    .toArray()));
+                } else {
+                    rows.forEach(out::write);
+                }
+            }
+        }
+    }
+
+    private static void archive(
+            Iterator<byte[]> rows, Disk.Appender out, Path scratch, Encryption encryption, Disk disk) {
+        try (StoreMachine machine = openScratch(scratch, encryption, disk)) {
+            machine.installRows(rows);
+            try (StateMachine.Snapshot snapshot = machine.snapshot()) {
+                new SnapshotArchive(disk).write(snapshot, (piece, _) -> out.write(piece));
+            }
+        }
+        disk.delete(scratch);
+    }
+
+    /** Converts such a file to a node's local state of the space. Throws on failure. */
+    public static void load(Path file, Path folder, Encryption encryption, Disk disk) {
         if (file.toString().endsWith(SNAPSHOT)) {
-            try (StoreMachine machine = StoreMachine.open(folder.resolve("store"), MEMORY, disk)) {
+            try (StoreMachine machine = openScratch(folder.resolve("store"), encryption, disk)) {
                 new SnapshotArchive(disk).extract(file, folder.resolve("extracted"));
                 machine.install(folder.resolve("extracted"));
                 machine.reset(List.of());
             }
         } else if (file.toString().endsWith(REGISTERS)) {
-            loadRegisters(file, folder, disk);
+            loadRegisters(file, folder, encryption, disk);
         } else {
             catalogue(file, disk);
         }
@@ -142,14 +181,14 @@ public final class SpaceBackup {
         return Catalogue.decode(Bytes.wrap(Arrays.copyOf(bytes, bytes.length - Long.BYTES)));
     }
 
-    private static void loadRegisters(Path file, Path folder, Disk disk) {
+    private static void loadRegisters(Path file, Path folder, Encryption encryption, Disk disk) {
         RocksRegisters.create(folder, MEMORY, disk);
-        try (RocksRegisters storage = new RocksRegisters(folder, MEMORY, disk)) {
+        try (RocksRegisters storage = new RocksRegisters(folder, MEMORY.with(encryption), disk)) {
             Acceptor acceptor = new Acceptor(0, storage, 1);
             long size = disk.size(file);
             for (long at = 0, synced = 0; at < size; ) {
                 int length = Math.toIntExact(new ByteReader(disk.read(file, at, Long.BYTES)).u64());
-                ByteReader in = new ByteReader(disk.read(file, at + Long.BYTES, length));
+                ByteReader in = new ByteReader(encryption.decrypt(disk.read(file, at + Long.BYTES, length)));
                 acceptor.restore(in.bytes(), new Content(in.bytes(), in.u64(), in.u64(), in.u64()));
                 at += Long.BYTES + length;
                 if (at == size || at - synced > UNSYNCED_BYTES_MAX) {
@@ -176,9 +215,18 @@ public final class SpaceBackup {
         return data.resolve("spaces").resolve(PLACED);
     }
 
-    /** The file's path on a restored node, next to the space's own folder. */
-    static Path placed(Space space, Path folder) {
-        return folder.resolveSibling(PLACED).resolve(name(space));
+    /** The file's path on a restored node. */
+    static Path placed(Space space, Group group, NodeContext node) {
+        return placed(node.folder()).resolve(name(space, group.number()));
+    }
+
+    /** Deletes the files of the groups that start on other nodes. */
+    static void discardUnused(SystemGroup first, NodeContext node) {
+        Catalogue catalogue = first.catalogue();
+        catalogue.assigned().stream()
+                .filter(group ->
+                        group.founders().stream().noneMatch(first.raft().self()::isSameAs))
+                .forEach(group -> node.ports().disk().delete(placed(catalogue.spaceOf(group), group, node)));
     }
 
     /** The random ID that follows the catalogue this node was restored with; 0 if there is none. */

@@ -2,14 +2,14 @@ package meridian.spaces;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.component.NodeContext;
-import meridian.raft.Member;
 
-/** A node's folder and member identity for a space. */
+/** A node's folder and member identity for a group. */
 final class SpaceFolder {
     private static final String INCARNATION = "incarnation";
 
@@ -20,14 +20,14 @@ final class SpaceFolder {
     }
 
     /** If so, it opens without other nodes. */
-    static boolean hasData(Space space, SystemGroup first, NodeContext node) {
-        Path folder = of(node, space.number());
+    static boolean hasData(Space space, Group group, SystemGroup first, NodeContext node) {
+        Path folder = of(node, group.number());
         Disk disk = node.ports().disk();
         return disk.exists(folder.resolve(INCARNATION))
                 && (space.paxos().isPresent()
                         || disk.exists(first.raft()
                                 .forGroup(
-                                        space.number(),
+                                        group.number(),
                                         folder.resolve("raft"),
                                         first.raft().self(),
                                         List.of())
@@ -56,6 +56,12 @@ final class SpaceFolder {
         delete(node, number);
     }
 
+    /** Whether this node has yet to start as an initial member. */
+    static boolean founds(Group group, SystemGroup first, Disk disk) {
+        return group.founders().stream().anyMatch(first.raft().self()::isSameAs)
+                && !disk.exists(begun(first, group.number()));
+    }
+
     private static Path begun(SystemGroup first, int number) {
         return first.raft().folder().resolve("space-" + number);
     }
@@ -64,24 +70,27 @@ final class SpaceFolder {
      * An initial member starts with its node's incarnation, and only once: that is recorded next to the system group's
      * log. After losing the folder it is a different member.
      *
-     * @param furnish creates the files that must exist along with an incarnation
+     * @param furnish creates the files that must exist along with an incarnation, given whether it is an initial member's
      */
-    static long incarnation(Space space, SystemGroup first, Path folder, Environment ports, Runnable furnish) {
+    static long incarnation(Space space, Group group, SystemGroup first, NodeContext node, Consumer<Boolean> furnish) {
+        Environment ports = node.ports();
         Disk disk = ports.disk();
+        Path folder = of(node, group.number());
         Path file = folder.resolve(INCARNATION);
-        Path begun = begun(first, space.number());
-        Path backup = SpaceBackup.placed(space, folder);
+        Path begun = begun(first, group.number());
+        Path backup = SpaceBackup.placed(space, group, node);
         if (!disk.exists(file)) {
-            Member node = first.raft().self();
-            boolean founds = !disk.exists(begun) && space.founders().stream().anyMatch(node::isSameAs);
-            long drawn = founds ? node.incarnation() : ports.randomness().nextLong();
+            boolean founds = founds(group, first, disk);
+            long drawn = founds
+                    ? first.raft().self().incarnation()
+                    : ports.randomness().nextLong();
             disk.delete(folder);
             disk.createFolders(folder);
             disk.hide(folder);
             if (founds && disk.exists(backup)) {
-                SpaceBackup.load(backup, folder, disk);
+                SpaceBackup.load(backup, folder, node.encryption(), disk);
             } else {
-                furnish.run();
+                furnish.accept(founds);
             }
             disk.replace(
                     file, new ByteWriter(2 * Long.BYTES).u64(drawn).u64(~drawn).toArray());

@@ -2,17 +2,21 @@ package meridian.spaces;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.command.Json;
 import meridian.component.Formats;
 import meridian.protocol.RegionStatus;
 import meridian.protocol.ReplicaStatus;
+import meridian.protocol.ShardStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
 
@@ -44,13 +48,63 @@ public final class SpaceHealthText {
                 .findFirst();
     }
 
-    /** What is left of a change of voters, such as {@code is promoting n4, then demoting n1}. */
-    public static Optional<String> move(SpaceStatus space) {
-        List<String> wanted = space.getWantedVotersList();
-        List<String> voting = space.getReplicasList().stream()
-                .filter(ReplicaStatus::getVoter)
+    /** The space's shards, or the space itself if all nodes have it. */
+    public static List<SpaceStatus> groups(SpaceStatus space) {
+        return space.getShardsCount() == 0
+                ? List.of(space)
+                : space.getShardsList().stream().map(ShardStatus::getGroup).toList();
+    }
+
+    /** Such as {@code [a, m)}. */
+    public static String range(ShardStatus shard, SpaceStatus space) {
+        if (shard.getStart().isEmpty() && shard.getEnd().isEmpty()) {
+            return space.getShardsCount() == 1 ? "all keys" : "hidden";
+        }
+        return "[" + key(shard.getStart()) + ", " + key(shard.getEnd()) + ")";
+    }
+
+    private static String key(ByteString key) {
+        if (key.isEmpty()) {
+            return "...";
+        }
+        boolean printable = key.isValidUtf8() && key.toStringUtf8().chars().noneMatch(Character::isISOControl);
+        return printable ? key.toStringUtf8() : "0x" + HexFormat.of().formatHex(key.toByteArray());
+    }
+
+    /** Such as {@code moving from n1 to n4}; empty if nothing is wrong or under way. */
+    public static String activity(ShardStatus shard) {
+        SpaceStatus group = shard.getGroup();
+        List<String> wanted = group.getWantedVotersList();
+        String move = Stream.concat(
+                        step("from", nodes(group, _ -> true), wanted),
+                        step("to", wanted, nodes(group, ReplicaStatus::getVoter)))
+                .collect(Collectors.joining(" "));
+        return Stream.of(
+                        Stream.of("no leader").filter(_ -> group.getLeader().isEmpty()),
+                        step("not ready on", nodes(group, each -> each.getVoter() && !each.getReady()), List.of()),
+                        Stream.of("splitting").filter(_ -> shard.getSplitting()),
+                        Stream.of("moving " + move).filter(_ -> !move.isEmpty()))
+                .flatMap(each -> each)
+                .collect(Collectors.joining(", "));
+    }
+
+    public static List<String> nodes(SpaceStatus group, Predicate<ReplicaStatus> test) {
+        return group.getReplicasList().stream()
+                .filter(test)
                 .map(ReplicaStatus::getNode)
                 .toList();
+    }
+
+    /** What is left of a change of voters, such as {@code is promoting n4, then demoting n1}. */
+    public static Optional<String> move(SpaceStatus space) {
+        if (space.getShardsCount() > 1) {
+            long moving = groups(space).stream()
+                    .filter(group -> move(group).isPresent())
+                    .count();
+            return moving == 0 ? Optional.empty() : Optional.of("is moving " + Formats.count(moving, "shard"));
+        }
+        List<String> wanted = space.getWantedVotersList();
+        List<String> voting = nodes(space, ReplicaStatus::getVoter);
         String steps = Stream.concat(step("promoting", wanted, voting), step("demoting", voting, wanted))
                 .collect(Collectors.joining(", then "));
         return wanted.isEmpty() || voting.isEmpty() || steps.isEmpty() ? Optional.empty() : Optional.of("is " + steps);
@@ -97,11 +151,29 @@ public final class SpaceHealthText {
         };
     }
 
+    private static ObjectNode json(ShardStatus shard, SpaceStatus space) {
+        SpaceStatus group = shard.getGroup();
+        ObjectNode json = Json.object()
+                .put("number", shard.getNumber())
+                .put("range", range(shard, space))
+                .put("bytes", shard.getSizeBytes())
+                .put("requestsPerSecond", shard.getRequestsPerSecond())
+                .put("transactions", shard.getTransactions())
+                .put("home", group.getHome())
+                .put("leader", group.getLeader())
+                .put("activity", activity(shard));
+        nodes(group, ReplicaStatus::getVoter).forEach(json.putArray("voters")::add);
+        nodes(group, ReplicaStatus::getReady).forEach(json.putArray("ready")::add);
+        group.getWantedVotersList().forEach(json.putArray("wanted")::add);
+        return json;
+    }
+
     public static ObjectNode json(SurveyResponse survey) {
         ObjectNode json = Json.object();
         ArrayNode spaces = json.putArray("spaces");
         for (SpaceStatus space : survey.getSpacesList()) {
-            ArrayNode replicas = spaces.addObject()
+            ObjectNode described = spaces.addObject();
+            ArrayNode replicas = described
                     .put("name", space.getName())
                     .put("kind", space.hasPaxos() ? "paxos" : "raft")
                     .put("epoch", space.getPaxos().getEpoch())
@@ -129,6 +201,11 @@ public final class SpaceHealthText {
                             .put("conflicts", each.getConflicts())
                             .put("failures", each.getFailures())
                             .put("ready", each.getReady()));
+            ArrayNode shards = described
+                    .put("sharded", space.getSharded())
+                    .put("copies", space.getCopies())
+                    .putArray("shards");
+            space.getShardsList().forEach(shard -> shards.add(json(shard, space)));
         }
         ArrayNode regions = json.putArray("regions");
         for (RegionStatus region : survey.getRegionsList()) {

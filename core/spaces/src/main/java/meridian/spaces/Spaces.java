@@ -1,8 +1,10 @@
 package meridian.spaces;
 
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import meridian.access.Caller;
 import meridian.access.Permission;
+import meridian.base.Bytes;
+import meridian.base.NodeId;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
@@ -25,6 +27,9 @@ public interface Spaces {
     /** Name prefix of components' own spaces. Clients cannot create, use or delete these. */
     String INTERNAL = "meridian-";
 
+    /** Ends the refusal of a split that can be requested again shortly. */
+    String UNSETTLED = "is still starting, splitting or moving";
+
     /**
      * Completes when the space is in the catalogue; nodes open it shortly after. An invalid request is not applied,
      * with the reason.
@@ -35,13 +40,23 @@ public interface Spaces {
 
     CompletableFuture<Reply<Boolean>> setHome(String name, String region);
 
+    /** Moves only the shard that has the key. */
+    CompletableFuture<Reply<Boolean>> setHome(String name, Bytes key, String region);
+
+    /**
+     * Completes when the split is in the catalogue.
+     *
+     * @param key the first of the upper half; empty for the median of the largest shard
+     */
+    CompletableFuture<Reply<Boolean>> split(String name, Bytes key);
+
     CompletableFuture<SurveyResponse> survey();
 
-    /** Writes all but the internal ones into the folder, as {@link SpaceBackup} has them. Blocks. */
-    void export(Path folder);
+    /** The bounds of shards are derived from keys, so only root gets them. */
+    CompletableFuture<SurveyResponse> survey(Caller caller);
 
-    /** Approximate size of the export. */
-    long exportBytes();
+    /** Whether a majority has not reached the member for {@code spaces.replace-after}, so that its replicas are replaced. */
+    boolean isLost(NodeId member);
 
     /** Whether it is in this node's catalogue. */
     boolean exists(String name);

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import meridian.base.Encryption;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 import meridian.store.rocks.StorageConfig;
@@ -11,7 +12,14 @@ import meridian.store.rocks.StorageConfig;
  * @param refresh how often a replica polls its leader's progress in a multi-region cluster
  */
 public record SpacesConfig(
-        int max, long memory, Duration refresh, int paxosRequestsMax, Duration paxosTombstones, Duration replaceAfter) {
+        int max,
+        long memory,
+        Duration refresh,
+        int paxosRequestsMax,
+        Duration paxosTombstones,
+        Duration replaceAfter,
+        int replicasMax,
+        long splitSize) {
     private static final long MEMORY_MIN = 4 << 20;
 
     public SpacesConfig {
@@ -27,7 +35,8 @@ public record SpacesConfig(
                         Kinds.COUNT_OR_NONE,
                         "15",
                         "Maximum number of spaces besides the default one. Each has its own log and its own fsyncs."),
-                fields.value("memory", Kinds.BYTES, "16MiB", "Write buffer and caches of each space."),
+                fields.value(
+                        "memory", Kinds.BYTES, "16MiB", "Write buffer and caches of each replica of a space or shard."),
                 fields.value(
                         "refresh",
                         Kinds.PERIOD,
@@ -47,10 +56,20 @@ public record SpacesConfig(
                         "replace-after",
                         Kinds.PERIOD,
                         "10m",
-                        "A member that a majority has not reached for this time loses its votes in spaces, where other nodes can take them."));
+                        "A member that a majority has not reached for this time loses its votes in spaces, where other nodes can take them."),
+                fields.value(
+                        "replicas-max",
+                        Kinds.COUNT,
+                        "64",
+                        "No shard is created or split if a node would then have more replicas. Healing may exceed it."),
+                fields.value(
+                        "split-size",
+                        Kinds.BYTES,
+                        "4GiB",
+                        "A larger shard is split in two. While its space has fewer shards than the cluster has nodes, a sixteenth of this suffices."));
     }
 
-    StorageConfig storage() {
-        return new StorageConfig(memory / 2, memory * 3 / 8, memory / 8, 2);
+    StorageConfig storage(Encryption encryption) {
+        return new StorageConfig(memory / 2, memory * 3 / 8, memory / 8, 2, encryption);
     }
 }

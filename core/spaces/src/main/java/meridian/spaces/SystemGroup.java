@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import meridian.access.Access;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
@@ -26,9 +27,29 @@ record SystemGroup(
         StoreConfig store,
         AccessConfig access,
         Supplier<Set<NodeId>> draining,
-        Supplier<Set<NodeId>> lost) {
+        Supplier<Set<NodeId>> lost,
+        Supplier<Catalogue> decoded) {
+    SystemGroup(
+            GroupControl control,
+            RaftConfig raft,
+            StoreConfig store,
+            AccessConfig access,
+            Supplier<Set<NodeId>> draining,
+            Supplier<Set<NodeId>> lost) {
+        this(control, raft, store, access, draining, lost, new Memo<>(control::catalogue, Catalogue::decode));
+    }
+
     Catalogue catalogue() {
-        return Catalogue.decode(control.catalogue());
+        return decoded.get();
+    }
+
+    NodeId self() {
+        return raft.self().node();
+    }
+
+    /** Users and roles for the keys of a space. */
+    Supplier<Access> accessTo(Space space) {
+        return new Memo<>(control::access, all -> all.forKeysOf(space.permissionKind()));
     }
 
     List<Member> members() {
@@ -61,15 +82,19 @@ record SystemGroup(
 
     /** Internal spaces need no history, and limits set for clients must not break them. */
     StoreConfig limits(Space space) {
-        if (space.name().startsWith(Spaces.INTERNAL)) {
-            return new StoreConfig(
-                    StoreConfig.DEFAULT.requests(),
-                    store.reads(),
-                    store.leases(),
-                    store.watches(),
-                    Duration.ofMinutes(5),
-                    space.quotaBytes());
+        StoreConfig limits = space.isInternal()
+                ? new StoreConfig(
+                        StoreConfig.DEFAULT.requests(),
+                        store.reads(),
+                        store.leases(),
+                        store.watches(),
+                        Duration.ofMinutes(5),
+                        0)
+                : store;
+        if (space.replication().sharded()) {
+            // The quota applies to the sum of the shards: see Replication.full.
+            return limits.withQuota(0);
         }
-        return space.quotaBytes() == 0 ? store : store.withQuota(space.quotaBytes());
+        return space.quotaBytes() == 0 ? limits : limits.withQuota(space.quotaBytes());
     }
 }

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,8 +45,8 @@ class PlacerTest {
 
     private void create(String home, Survival survival) {
         int number = groups.size() + 1;
-        catalogue =
-                catalogue.with(new Space(number, "s" + number, home, survival, 0, 0, 0, List.of(), Optional.empty()));
+        catalogue = catalogue.with(new Space(
+                number, "s" + number, home, survival, 0, 0, 0, List.of(), Optional.empty(), Replication.EVERYWHERE));
         groups.put(
                 number,
                 new VoterPlacement(home, survival)
@@ -180,7 +182,9 @@ class PlacerTest {
         down.clear();
         lost.clear();
         settle();
-        assertThat(groups).isEqualTo(catalogue.voters());
+        assertThat(groups)
+                .isEqualTo(
+                        catalogue.groups().values().stream().collect(Collectors.toMap(Group::number, Group::voters)));
         for (Space space : catalogue.spaces()) {
             VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
             List<Site> voters = sites.stream()

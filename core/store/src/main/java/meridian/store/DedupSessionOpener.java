@@ -7,8 +7,8 @@ import meridian.base.Backoff;
 import meridian.base.Bytes;
 import meridian.base.Outcome;
 import meridian.base.Randomness;
+import meridian.base.Urgency;
 import meridian.raft.Command;
-import meridian.raft.Replicator;
 import meridian.raft.Replicator.Applied;
 import meridian.store.state.CommandResult;
 import meridian.store.state.ResultCodec;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * expired it. All attempts carry the same nonce, so opening is idempotent.
  */
 final class DedupSessionOpener implements AutoCloseable {
-    private final Replicator replicator;
+    private final Submitter.Log log;
     private final Threads threads;
     private final Backoff backoff;
     private final Randomness randomness;
@@ -33,12 +33,12 @@ final class DedupSessionOpener implements AutoCloseable {
 
     /** @param onward takes submissions together with the session they are to use */
     DedupSessionOpener(
-            Replicator replicator,
+            Submitter.Log log,
             Threads threads,
             Backoff backoff,
             Randomness randomness,
             ObjLongConsumer<PendingWrite<?>> onward) {
-        this.replicator = replicator;
+        this.log = log;
         this.threads = threads;
         this.backoff = backoff;
         this.randomness = randomness;
@@ -74,7 +74,7 @@ final class DedupSessionOpener implements AutoCloseable {
     }
 
     private void open(Bytes body, int attempts) {
-        replicator.submit(Command.sessionless(body)).whenComplete((outcome, _) -> {
+        log.submit(Command.sessionless(body), Urgency.AT_ONCE).whenComplete((outcome, _) -> {
             long opened = opened(outcome);
             if (opened == Command.NO_SESSION) {
                 openAgain(body, attempts);
@@ -130,7 +130,7 @@ final class DedupSessionOpener implements AutoCloseable {
             session = Command.NO_SESSION;
         }
         if (last != Command.NO_SESSION) {
-            replicator.submit(Command.sessionless(StoreCodec.encode(new StoreCommand.CloseSession(last))));
+            log.submit(Command.sessionless(StoreCodec.encode(new StoreCommand.CloseSession(last))), Urgency.AT_ONCE);
         }
     }
 }

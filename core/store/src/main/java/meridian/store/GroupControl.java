@@ -7,9 +7,11 @@ import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Replicator;
+import meridian.store.shard.ReplicaServer;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCommand;
+import meridian.store.state.StoreMachine;
 
 /** Node-internal control of one of several stores. Not exposed to clients. */
 public final class GroupControl {
@@ -28,6 +30,21 @@ public final class GroupControl {
     /** The only one that sees {@link SystemKeys}. */
     public Store storeWithSystemKeys() {
         return store.withSystemKeys();
+    }
+
+    /** Creates the server of routed requests for this replica. */
+    public ReplicaServer newServer() {
+        return new ReplicaServer(
+                store, engine.machine, engine.replicator, engine.reader, engine.threads, engine.ticker);
+    }
+
+    public StoreMachine machine() {
+        return engine.machine;
+    }
+
+    /** @param listener is called on the thread that applies the log, and must not block */
+    public void onSealed(Runnable listener) {
+        onChange(() -> engine.machine.shard().sealed(), listener);
     }
 
     /** Passes a read barrier, which makes {@link Store#age} small. */

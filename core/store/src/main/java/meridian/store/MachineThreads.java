@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Real threads. Readers and hub are platform threads because they mostly call RocksDB, and a virtual thread in native
  * code pins its carrier.
  */
-final class MachineThreads implements Threads {
+public final class MachineThreads implements Threads {
     private static final Logger LOG = LoggerFactory.getLogger(MachineThreads.class);
     private static final long IDLE_SECONDS = 30;
 
@@ -27,7 +27,7 @@ final class MachineThreads implements Threads {
     private final ExecutorService hub = OnDemandThread.named("store-watch-hub");
 
     /** @param timerThread runs until the store is closed */
-    MachineThreads(StoreConfig.Reads limits, Thread.Builder timerThread) {
+    public MachineThreads(StoreConfig.Reads limits, Thread.Builder timerThread) {
         timer = new ScheduledThreadPoolExecutor(
                 1, timerThread.name("store-timer").factory());
         timer.setRemoveOnCancelPolicy(true);

@@ -4,7 +4,7 @@ package meridian.store;
 public final class NotPermitted extends RuntimeException {
     private final transient StoreError error;
 
-    NotPermitted(StoreError error) {
+    public NotPermitted(StoreError error) {
         super(error.toString(), null, false, false);
         this.error = error;
     }

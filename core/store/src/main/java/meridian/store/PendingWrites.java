@@ -11,19 +11,26 @@ import org.jspecify.annotations.Nullable;
  */
 final class PendingWrites {
     private final Limit limit;
-    private final @Nullable PendingWrite<?>[] ring;
+
+    /** Grows on demand: a node writes to hundreds of shards. */
+    private @Nullable PendingWrite<?>[] ring = new PendingWrite<?>[16];
+
     private long next = 1;
     private volatile long lowest = 1;
 
     PendingWrites(Limit limit) {
         this.limit = limit;
-        this.ring = new PendingWrite<?>[Math.toIntExact(limit.max())];
     }
 
     /** Assigns a sequence number; false if the oldest pending write is too far behind. */
     synchronized boolean add(PendingWrite<?> write) {
         if (!limit.allows(next - lowest + 1)) {
             return false;
+        }
+        if (next - lowest == ring.length) {
+            List<PendingWrite<?>> all = all();
+            ring = new PendingWrite<?>[2 * ring.length];
+            all.forEach(each -> ring[slot(each.number())] = each);
         }
         write.number(next);
         ring[slot(next)] = write;

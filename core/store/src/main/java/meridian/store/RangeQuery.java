@@ -44,6 +44,26 @@ public record RangeQuery(
         return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, false, false, 0, 0, 0, 0, false);
     }
 
+    public boolean isInKeyOrder() {
+        return sortTarget == SortTarget.KEY && sortOrder != SortOrder.DESCENDING;
+    }
+
+    public RangeQuery returning(boolean onlyKeys, boolean onlyCount) {
+        return new RangeQuery(
+                range,
+                revision,
+                limit,
+                sortTarget,
+                sortOrder,
+                onlyKeys,
+                onlyCount,
+                minMod,
+                maxMod,
+                minCreate,
+                maxCreate,
+                serializable);
+    }
+
     public RangeQuery withLimit(long newLimit) {
         return new RangeQuery(
                 range,

@@ -3,10 +3,10 @@ package meridian.store;
 import java.util.List;
 
 /** Read-only transactions, which write in neither branch: any view can serve them without the log. */
-final class ReadOnly {
+public final class ReadOnly {
     private ReadOnly() {}
 
-    static boolean is(Transaction transaction) {
+    public static boolean is(Transaction transaction) {
         return isReading(transaction.then()) && isReading(transaction.otherwise());
     }
 
@@ -26,7 +26,7 @@ final class ReadOnly {
     }
 
     /** Whether the transaction may see a stale state: as in etcd, if it has reads and all are serializable. */
-    static boolean isSerializable(Transaction transaction) {
+    public static boolean isSerializable(Transaction transaction) {
         boolean isEmpty =
                 transaction.then().isEmpty() && transaction.otherwise().isEmpty();
         return !isEmpty && isSerializable(transaction.then()) && isSerializable(transaction.otherwise());

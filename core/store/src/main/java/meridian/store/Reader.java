@@ -13,6 +13,7 @@ import meridian.base.Ticker;
 import meridian.raft.Failures;
 import meridian.raft.Position;
 import meridian.raft.Replicator;
+import meridian.store.state.History;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 
@@ -64,6 +65,13 @@ public final class Reader implements AutoCloseable {
                         .isPresent()
                 ? read(caller, query.asSerializable())
                 : read(caller, query);
+    }
+
+    public <T> CompletableFuture<Reply<T>> read(Freshness needed, boolean isShort, Function<View, Reply<T>> question) {
+        boolean recent = needed.sinceNanos() == Freshness.ANY.sinceNanos() || upToDateNanos > needed.sinceNanos();
+        return recent && (needed.revision() == 0 || History.of(machine).revision() >= needed.revision())
+                ? local(isShort, question)
+                : linearizable(isShort, question);
     }
 
     /** By this node's monotonic clock, which continues while the process is paused. */

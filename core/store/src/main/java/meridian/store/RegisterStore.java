@@ -269,7 +269,7 @@ public final class RegisterStore implements Store {
 
     @Override
     public Watcher watch(WatchQuery query, Watcher.Listener listener) {
-        throw new LogRequiredException("watches");
+        throw new NotSupported(NotSupported.inPaxos("watches"));
     }
 
     @Override
@@ -279,12 +279,12 @@ public final class RegisterStore implements Store {
 
     @Override
     public StateMachine.Snapshot snapshot() {
-        throw new LogRequiredException("snapshots");
+        throw new NotSupported(NotSupported.inPaxos("snapshots"));
     }
 
     @Override
     public void defragment() {
-        throw new LogRequiredException("history to give back");
+        throw new NotSupported(NotSupported.inPaxos("history to give back"));
     }
 
     /** The registers are closed by their owner. */
@@ -292,8 +292,7 @@ public final class RegisterStore implements Store {
     public void close() {}
 
     private static <T> CompletableFuture<Reply<T>> lacks(String what) {
-        return CompletableFuture.completedFuture(
-                Reply.notApplied(Outcome.Refusal.INVALID, LogRequiredException.reason(what)));
+        return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, NotSupported.inPaxos(what)));
     }
 
     private static <T> CompletableFuture<Reply<T>> refused(StoreError error) {

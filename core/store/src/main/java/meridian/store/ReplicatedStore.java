@@ -147,7 +147,8 @@ public final class ReplicatedStore implements Store {
         if (refusal.isPresent()) {
             return refused(refusal.get());
         }
-        Optional<String> invalid = seesSystemKeys ? Optional.empty() : invalidPut(requested);
+        Optional<String> invalid =
+                seesSystemKeys ? Optional.empty() : RequestCheck.invalidPut(requested, caller, engine.outboxRefusal);
         if (invalid.isPresent()) {
             return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, invalid.get()));
         }
@@ -155,13 +156,6 @@ public final class ReplicatedStore implements Store {
         return ReadOnly.is(transaction)
                 ? engine.reader.read(caller, transaction)
                 : submit(new StoreCommand.Transact(transaction), ResultCodec.TRANSACTION, urgency);
-    }
-
-    private Optional<String> invalidPut(Transaction transaction) {
-        return transaction.anyPut(SystemKeys.ALL::contains)
-                ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
-                : engine.outboxRefusal.filter(
-                        _ -> !(caller instanceof Caller.Node) && transaction.anyPut(Outbox.ALL::contains));
     }
 
     @Override
@@ -194,7 +188,7 @@ public final class ReplicatedStore implements Store {
     @Override
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
         return engine.reader.local(
-                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit)));
+                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit, 0)));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package meridian.store;
 
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 
@@ -35,6 +37,11 @@ public sealed interface Reply<T> {
 
     static <T> Reply<T> unknown(String message) {
         return new Unknown<>(message);
+    }
+
+    /** Computes the result only if there is no refusal. */
+    static <T> Reply<T> unless(Optional<StoreError> refusal, Supplier<Reply<T>> result) {
+        return refusal.isPresent() ? new Refused<>(refusal.get()) : result.get();
     }
 
     static <T> Reply<T> of(Outcome<T> outcome, Header header) {

@@ -3,19 +3,20 @@ package meridian.store;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.access.Caller;
 import meridian.base.KeyRange;
 import meridian.store.state.TransactionCheck;
 import meridian.store.state.TransactionCodec;
 
 /** Stateless request validation, so that invalid requests cost no log entry. The rules are etcd's. */
-final class RequestCheck {
+public final class RequestCheck {
     private final StoreConfig.Requests limits;
 
-    RequestCheck(StoreConfig.Requests limits) {
+    public RequestCheck(StoreConfig.Requests limits) {
         this.limits = limits;
     }
 
-    Optional<StoreError> refusal(Transaction transaction) {
+    public Optional<StoreError> refusal(Transaction transaction) {
         return tooDeep(transaction, 0)
                 .or(() -> tooMany(transaction, limits.operationsMax()))
                 .or(() -> tooManyInAll(transaction))
@@ -23,12 +24,20 @@ final class RequestCheck {
                 .or(() -> TransactionCheck.refusal(transaction));
     }
 
-    Optional<StoreError> refusal(RangeQuery query) {
+    public Optional<StoreError> refusal(RangeQuery query) {
         return isKeyless(query.range()) ? Optional.of(new StoreError.EmptyKey()) : Optional.empty();
     }
 
+    /** Why the transaction must not write one of its keys. */
+    public static Optional<String> invalidPut(Transaction transaction, Caller caller, Optional<String> outboxRefusal) {
+        return transaction.anyPut(SystemKeys.ALL::contains)
+                ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
+                : outboxRefusal.filter(
+                        _ -> !(caller instanceof Caller.Node) && transaction.anyPut(Outbox.ALL::contains));
+    }
+
     /** @param bytes the encoded size of the write */
-    Optional<StoreError> refusal(int bytes) {
+    public Optional<StoreError> refusal(int bytes) {
         return bytes > limits.bytesMax()
                 ? Optional.of(new StoreError.TooLarge(bytes, limits.bytesMax()))
                 : Optional.empty();

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Caller;
+import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -29,11 +30,20 @@ public interface Store extends AutoCloseable {
     Accounts accounts();
 
     /**
-     * Whether all changes are totally ordered, as watches, leases, locks and past revisions require. A Paxos space has
-     * no log.
+     * Whether changes are ordered by revision, as watches and past revisions require. A Paxos space has no log.
      */
     default boolean hasLog() {
         return true;
+    }
+
+    /** Whether it has leases, and so locks and elections. They require a single log. */
+    default boolean hasLeases() {
+        return hasLog();
+    }
+
+    /** As {@link Accounts#mayUse(Permission.Action, KeyRange, long)}, for the keys of this space. */
+    default CompletableFuture<Reply<Boolean>> mayUse(Permission.Action action, KeyRange range, long lease) {
+        return accounts().mayUse(action, range, lease);
     }
 
     /** All steps of the transaction happen at one revision, or none does. */

@@ -86,6 +86,10 @@ public record StoreConfig(
                     .done();
         }
 
+        public Requests withBackoff(Duration min, Duration max) {
+            return new Requests(operationsMax, operationsTotalMax, bytesMax, outstandingMax, timeout, min, max);
+        }
+
         Limit pending() {
             return new Limit("store.requests.outstanding-max", outstandingMax);
         }

@@ -33,7 +33,8 @@ final class StoreEngine implements AutoCloseable {
 
     volatile Optional<String> outboxRefusal = Optional.empty();
 
-    private final Threads threads;
+    final Threads threads;
+    final Ticker ticker;
     private final LeaseKeeper keeper;
     final Housekeeper housekeeper;
 
@@ -49,8 +50,9 @@ final class StoreEngine implements AutoCloseable {
         this.machine = machine;
         this.replicator = replicator;
         this.threads = threads;
+        this.ticker = ticker;
         this.check = new RequestCheck(config.requests());
-        this.submitter = new Submitter(replicator, config.requests(), ticker, threads, randomness);
+        this.submitter = new Submitter(replicator::submit, config.requests(), ticker, threads, randomness);
         this.reader = new Reader(machine, replicator, threads, config.reads(), ticker);
         this.keeper = new LeaseKeeper(machine, replicator, submitter, config.leases(), ticker, threads);
         this.leases = new LeaseRequests(replicator, submitter, reader, config, ticker, threads, randomness);

@@ -41,6 +41,18 @@ public sealed interface StoreError {
     /** Not all members support it yet: see {@link FeatureLevel}. */
     record FeatureLevelTooLow(int needed, int current) implements StoreError {}
 
+    /** An error of one group that the routing node retries. Clients never see it. */
+    sealed interface Transient extends StoreError {}
+
+    /** @param age of the oldest transaction that locks or claims one of the keys */
+    record Locked(long age) implements Transient {}
+
+    /** The shard was split, and its children have the keys. */
+    record Sealed() implements Transient {}
+
+    /** Recovery has aborted the undecided transactions up to this time. */
+    record Fenced(long fence) implements Transient {}
+
     /** Permission denied, or an invalid change of users and roles. */
     record AccessRefused(AccessProblem problem) implements StoreError {}
 }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Submitter implements AutoCloseable {
     private static final Duration SWEEP = Duration.ofMillis(100);
 
-    private final Replicator replicator;
+    private final Log log;
     private final Ticker ticker;
     private final Threads threads;
     private final Backoff backoff;
@@ -44,16 +44,21 @@ public final class Submitter implements AutoCloseable {
     private final AtomicLong failed = new AtomicLong();
     private volatile boolean closed;
 
-    Submitter(
-            Replicator replicator, StoreConfig.Requests limits, Ticker ticker, Threads threads, Randomness randomness) {
-        this.replicator = replicator;
+    /** One attempt, as {@link Replicator#submit}. */
+    @FunctionalInterface
+    public interface Log {
+        CompletableFuture<Outcome<Applied>> submit(Command command, Urgency urgency);
+    }
+
+    public Submitter(Log log, StoreConfig.Requests limits, Ticker ticker, Threads threads, Randomness randomness) {
+        this.log = log;
         this.ticker = ticker;
         this.threads = threads;
         this.backoff = new Backoff(limits.backoffMin(), limits.backoffMax(), randomness);
         this.limit = limits.pending();
         this.timeoutNanos = limits.timeout().toNanos();
         this.pending = new PendingWrites(limit);
-        this.sessions = new DedupSessionOpener(replicator, threads, backoff, randomness, this::send);
+        this.sessions = new DedupSessionOpener(log, threads, backoff, randomness, this::send);
         this.sweeper = new OnDemandTimer(task -> threads.later(SWEEP, task), this::sweep);
     }
 
@@ -90,8 +95,7 @@ public final class Submitter implements AutoCloseable {
         if (closed) {
             abort(write, Refusal.STOPPED, "the node is stopping");
         } else if (write.begin(session)) {
-            replicator
-                    .submit(new Command(session, write.number(), pending.lowest(), write.body()), write.urgency())
+            log.submit(new Command(session, write.number(), pending.lowest(), write.body()), write.urgency())
                     .whenComplete((outcome, problem) -> attempted(write, outcome, problem));
         }
     }

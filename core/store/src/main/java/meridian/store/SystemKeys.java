@@ -27,7 +27,7 @@ public final class SystemKeys {
         return reaches(range) ? new KeyRange(range.start(), START) : range;
     }
 
-    static Transaction hide(Transaction transaction) {
+    public static Transaction hide(Transaction transaction) {
         return transaction.anyRange(SystemKeys::reaches) ? transaction.map(key -> key, SystemKeys::hide) : transaction;
     }
 

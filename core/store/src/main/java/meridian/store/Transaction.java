@@ -1,6 +1,8 @@
 package meridian.store;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
@@ -8,6 +10,8 @@ import meridian.base.KeyRange;
 
 /** If all comparisons hold, the steps of {@code then} are done, else those of {@code otherwise}; all at one revision. */
 public record Transaction(List<Comparison> comparisons, List<Operation> then, List<Operation> otherwise) {
+    public static final Transaction EMPTY = new Transaction(List.of(), List.of(), List.of());
+
     public Transaction {
         comparisons = List.copyOf(comparisons);
         then = List.copyOf(then);
@@ -16,6 +20,33 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
 
     public static Transaction of(Operation operation) {
         return new Transaction(List.of(), List.of(operation), List.of());
+    }
+
+    public List<Operation> branch(boolean succeeded) {
+        return succeeded ? then : otherwise;
+    }
+
+    /** This transaction and all nested ones, in preorder. */
+    public List<Transaction> tree() {
+        List<Transaction> all = new ArrayList<>(List.of(this));
+        forEachStep(step -> {
+            if (step instanceof Operation.Nested(Transaction nested)) {
+                all.add(nested);
+            }
+        });
+        return all;
+    }
+
+    /** The steps of all branches, including nested ones, in preorder. */
+    public void forEachStep(Consumer<Operation> action) {
+        for (List<Operation> steps : List.of(then, otherwise)) {
+            for (Operation step : steps) {
+                action.accept(step);
+                if (step instanceof Operation.Nested(Transaction nested)) {
+                    nested.forEachStep(action);
+                }
+            }
+        }
     }
 
     /** The same transaction on other keys. */

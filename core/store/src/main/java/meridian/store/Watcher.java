@@ -23,6 +23,16 @@ public interface Watcher extends AutoCloseable {
     /** The revision the watcher was created at: its events are newer unless it asked for older ones. */
     long createdRevision();
 
+    /** Asks the watcher to advance to the current revision of its replicas. */
+    default void sync() {}
+
+    /**
+     * Whether it has yet to advance after {@link #sync}, or waits for its {@link #createdRevision}. Its owner keeps polling it when the listener is called.
+     */
+    default boolean isSyncing() {
+        return false;
+    }
+
     /** Why the watcher was canceled; empty while it is active. */
     Optional<StoreError> ending();
 

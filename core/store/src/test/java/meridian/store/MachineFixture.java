@@ -51,7 +51,10 @@ public final class MachineFixture implements AutoCloseable {
     }
 
     public List<Bytes> apply(List<Command> commands) {
-        Entry entry = new Entry(new Position(term, log.size()), new Timestamp(clock), commands);
+        Entry entry = new Entry(
+                new Position(term, Math.max(log.size(), machine.applied().index() + 1)),
+                new Timestamp(clock),
+                commands);
         clock += 10;
         log.add(entry);
         return machine.apply(entry);

@@ -42,6 +42,10 @@ public final class RandomCommands {
         revisions.add(twin.revision());
     }
 
+    public void noteRevision(long revision) {
+        revisions.add(revision);
+    }
+
     public StoreCommand command(long term) {
         return switch (randomness.nextInt(20)) {
             case 0 -> new StoreCommand.GrantLease(randomness.chance(0.2) ? 0 : lease(), randomness.between(1, 100));
@@ -86,7 +90,7 @@ public final class RandomCommands {
         return new StoreCommand.Transact(randomness.chance(0.6) ? Transaction.of(operation(NESTING)) : transaction(0));
     }
 
-    private Transaction transaction(int depth) {
+    public Transaction transaction(int depth) {
         List<Comparison> comparisons = new ArrayList<>();
         for (int i = randomness.nextInt(3); i > 0; i--) {
             comparisons.add(new Comparison(

@@ -22,8 +22,8 @@ class SubmitterTest {
 
     private final Simulation simulation = new Simulation(1);
     private final ScriptedReplicator replicator = new ScriptedReplicator();
-    private final Submitter submitter =
-            new Submitter(replicator, LIMITS, simulation.ticker(), new SimulatedThreads(simulation), simulation.fork());
+    private final Submitter submitter = new Submitter(
+            replicator::submit, LIMITS, simulation.ticker(), new SimulatedThreads(simulation), simulation.fork());
 
     @Test
     void the_first_write_opens_a_session() {

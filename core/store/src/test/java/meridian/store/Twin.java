@@ -75,6 +75,7 @@ public final class Twin {
             case StoreCommand.RaiseFeatureLevel _,
                     StoreCommand.ChangeCatalogue _,
                     StoreCommand.AdoptAccess _,
+                    StoreCommand.Shard _,
                     StoreCommand.ChangeAccess _ ->
                 throw new UnsupportedOperationException("no change of these kinds is made here");
             // The caller is ignored while access control is off.

@@ -189,6 +189,7 @@ class TwinTest {
                         StoreCommand.RaiseFeatureLevel _,
                         StoreCommand.ChangeCatalogue _,
                         StoreCommand.AdoptAccess _,
+                        StoreCommand.Shard _,
                         StoreCommand.SetQuota _ -> ResultCodec.NUMBER.decode(response);
             };
         }

@@ -40,7 +40,7 @@ final class Audit {
             "meridian.v1.Spaces/CreateSpace",
             "meridian.v1.Spaces/DeleteSpace",
             "meridian.v1.Spaces/SetHome",
-            "meridian.v1.Operations/BackUp",
+            "meridian.v1.Spaces/SplitShard",
             "meridian.v1.Operations/FinishUpgrade",
             "meridian.v1.Access/CreateToken",
             "meridian.v1.Access/RevokeToken",

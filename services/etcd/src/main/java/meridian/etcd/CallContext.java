@@ -75,8 +75,7 @@ public final class CallContext {
 
     /** As {@link #may(Permission.Action, KeyRange)}, for writes with a lease. */
     public CompletableFuture<Boolean> may(Permission.Action kind, KeyRange keys, long lease) {
-        Supplier<CompletableFuture<Boolean>> condition = () -> store.accounts()
-                .mayUse(kind, keys, lease)
+        Supplier<CompletableFuture<Boolean>> condition = () -> store.mayUse(kind, keys, lease)
                 .thenApply(reply -> EtcdErrors.done(reply).value());
         conditions.add(condition);
         return condition.get();

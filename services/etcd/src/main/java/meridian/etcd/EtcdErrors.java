@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AccessProblem;
 import meridian.base.Outcome;
-import meridian.store.LogRequiredException;
 import meridian.store.NotPermitted;
+import meridian.store.NotSupported;
 import meridian.store.Reply;
 import meridian.store.StoreError;
 import org.slf4j.Logger;
@@ -142,6 +142,7 @@ public final class EtcdErrors {
             case StoreError.NoSpace _ -> NO_SPACE;
             case StoreError.TooManyRequests _ -> TOO_MANY_REQUESTS;
             case StoreError.Corrupt _ -> CORRUPT;
+            case StoreError.Transient _ -> LEADER_CHANGED;
             case StoreError.AccessRefused(AccessProblem problem) -> of(problem);
             case StoreError.FeatureLevelTooLow _ -> FEATURE_LEVEL_TOO_LOW;
         };
@@ -196,7 +197,7 @@ public final class EtcdErrors {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
             case EtcdException known -> known.ending();
-            case LogRequiredException lack ->
+            case NotSupported lack ->
                 CallOutcome.refused(of(Outcome.Refusal.INVALID, String.valueOf(lack.getMessage())));
             case NotPermitted refused -> CallOutcome.refused(of(refused.error()));
             case RejectedExecutionException _ -> CallOutcome.refused(TOO_MANY_REQUESTS);

@@ -146,10 +146,12 @@ public final class EtcdServer implements AutoCloseable {
             services.add(new MaintenanceService(identity, config.times(), blocking.maintenance(), blocking.snapshots())
                     .definition(interceptor));
             if (store.hasLog()) {
+                services.add(new WatchService(
+                                interceptor, watchReplies, config, streams, sockets.loops(), blocking.watches())
+                        .definition());
+            }
+            if (store.hasLeases()) {
                 services.addAll(List.of(
-                        new WatchService(
-                                        interceptor, watchReplies, config, streams, sockets.loops(), blocking.watches())
-                                .definition(),
                         new LeaseService(identity, config.limits(), streams).definition(interceptor),
                         new LockService(coordination, identity, streams).definition(interceptor),
                         new ElectionService(coordination, identity, streams).definition(interceptor),

@@ -16,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import meridian.base.Outcome;
 import meridian.spaces.Spaces;
-import meridian.store.LogRequiredException;
+import meridian.store.NotSupported;
 import meridian.store.Store;
 
 /** Routes each call to the services of its space: the one that its header names, or else that of its port. */
@@ -80,7 +80,9 @@ final class SpaceRouter {
                         ? absent(space)
                         : EtcdErrors.of(
                                 Outcome.Refusal.INVALID,
-                                LogRequiredException.reason("watches, leases, locks or elections")));
+                                target.store.hasLog()
+                                        ? NotSupported.inShards("leases, locks or elections")
+                                        : NotSupported.inPaxos("watches, leases, locks or elections")));
         call.close(refusal.status(), refusal.trailers());
         return new ServerCall.Listener<>() {};
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -35,23 +36,27 @@ final class PeerClocks implements AutoCloseable {
     private static final Service TELL_CLOCK = new Service(40, "tell-clock", Service.Lane.URGENT);
 
     private final Transport transport;
+    private final Predicate<NodeId> isMember;
     private final Timekeeper time;
     private final Ticker ticker;
     private final ScheduledExecutorService rounds = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("peer-clocks").factory());
 
-    private PeerClocks(Transport transport, Timekeeper time, Ticker ticker) {
+    private PeerClocks(Transport transport, Predicate<NodeId> isMember, Timekeeper time, Ticker ticker) {
+        this.isMember = isMember;
         this.transport = transport;
         this.time = time;
         this.ticker = ticker;
     }
 
-    static PeerClocks compare(Transport transport, Timekeeper time, Clock machine, Ticker ticker) {
+    /** @param isMember the transport keeps its links to removed members, which must not count for a majority */
+    static PeerClocks compare(
+            Transport transport, Predicate<NodeId> isMember, Timekeeper time, Clock machine, Ticker ticker) {
         transport.serve(
                 TELL_CLOCK,
                 (_, _) -> CompletableFuture.completedFuture(
                         new ByteWriter(Long.BYTES).u64(machine.unixNanos()).toArray()));
-        PeerClocks clocks = new PeerClocks(transport, time, ticker);
+        PeerClocks clocks = new PeerClocks(transport, isMember, time, ticker);
         clocks.rounds.execute(() -> clocks.round(0));
         return clocks;
     }
@@ -59,7 +64,10 @@ final class PeerClocks implements AutoCloseable {
     private void round(int number) {
         Duration interval = number < FIRST_ROUNDS ? FIRST_INTERVAL : INTERVAL;
         rounds.schedule(() -> round(Math.min(number + 1, FIRST_ROUNDS)), interval.toMillis(), TimeUnit.MILLISECONDS);
-        Set<NodeId> peers = transport.links().stream().map(LinkStatus::peer).collect(Collectors.toUnmodifiableSet());
+        Set<NodeId> peers = transport.links().stream()
+                .map(LinkStatus::peer)
+                .filter(isMember)
+                .collect(Collectors.toUnmodifiableSet());
         time.met(peers);
         peers.forEach(this::request);
     }

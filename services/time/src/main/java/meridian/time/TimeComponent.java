@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
+import meridian.cluster.Cluster;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
@@ -78,7 +80,10 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
     public RunningComponent start(Config config, NodeContext node) {
         Environment machine = node.ports();
         Timekeeper time = open(config, machine);
-        PeerClocks peers = PeerClocks.compare(node.links(), time, machine.clock(), machine.ticker());
+        // The members are known only once the store has started.
+        Predicate<NodeId> isMember =
+                peer -> node.find(Cluster.class).stream().allMatch(cluster -> cluster.isMember(peer));
+        PeerClocks peers = PeerClocks.compare(node.links(), isMember, time, machine.clock(), machine.ticker());
         node.offer(Clock.class, time.clock());
         TimeMetrics.bind(node.metrics(), time);
         return new Running(

@@ -68,7 +68,7 @@ class PeerClocksTest {
         Timekeeper time =
                 Timekeeper.open(TimeConfig.off(), Secrets.none(), machine, Machine.ticker(), Machine.randomness());
         opened.push(time);
-        opened.push(PeerClocks.compare(transport, time, machine, Machine.ticker()));
+        opened.push(PeerClocks.compare(transport, _ -> true, time, machine, Machine.ticker()));
         return time;
     }
 

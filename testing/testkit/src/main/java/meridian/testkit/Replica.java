@@ -90,7 +90,7 @@ final class Replica {
     }
 
     Duration sinceLeaderContact() {
-        if (leader != null && group.network().reaches(leader, self)) {
+        if (leader != null && group.nodes().contains(self) && group.network().reaches(leader, self)) {
             receivedNanos = group.simulation().ticker().nanos();
         }
         return group.simulation().ticker().since(receivedNanos);

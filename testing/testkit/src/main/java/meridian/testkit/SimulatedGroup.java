@@ -48,6 +48,7 @@ public final class SimulatedGroup {
     private long term;
     private int due;
     private boolean electing;
+    private boolean stopsRemoved = true;
 
     /** Starts nodes n1 to n{@code size}; a leader is elected when time passes. */
     public SimulatedGroup(Simulation simulation, Host host, int size) {
@@ -61,9 +62,10 @@ public final class SimulatedGroup {
         roster.nodes().forEach(this::start);
     }
 
-    /** A group of these voters and learners, none of which runs yet. */
+    /** A group of these voters and learners, none of which runs yet. A member that is removed does not notice. */
     public SimulatedGroup(Simulation simulation, Host host, List<Member> members) {
         this(simulation, host, Roster.of(members), InjectedBug.NONE);
+        stopsRemoved = false;
     }
 
     private SimulatedGroup(Simulation simulation, Host host, Roster roster, InjectedBug defect) {
@@ -143,6 +145,15 @@ public final class SimulatedGroup {
     }
 
     // Test controls.
+
+    /** For a group whose initial members start with a state at this position. Later members get a snapshot. */
+    public void beginAfter(Position position) {
+        term = Math.max(term, position.term());
+        while (log.length() <= position.index()) {
+            log.commit(log.append(term, Timestamp.ZERO, List.of(), (_, _, _) -> {}));
+            log.purge(log.committed());
+        }
+    }
 
     /** Starts a stopped node, which resumes from its state machine's durable state. */
     public SimulatedReplicator start(NodeId node) {
@@ -372,7 +383,7 @@ public final class SimulatedGroup {
     private void change(MemberChange change) {
         simulation.note("member change " + change);
         roster = roster.with(change);
-        if (change instanceof MemberChange.Remove(NodeId node)) {
+        if (stopsRemoved && change instanceof MemberChange.Remove(NodeId node)) {
             running(node).ifPresent(this::stop);
         }
         replicas.values().forEach(this::report);
@@ -419,7 +430,7 @@ public final class SimulatedGroup {
     /** Notifies a node of the leader after a delay. */
     private void report(Replica replica) {
         Replica current = leader;
-        if (current == null || current == replica) {
+        if (current == null || current == replica || !(stopsRemoved || roster.has(replica.self()))) {
             return;
         }
         long since = term;
@@ -445,8 +456,12 @@ public final class SimulatedGroup {
 
     private List<Replica> voters(Predicate<NodeId> condition) {
         return replicas.values().stream()
-                .filter(it -> roster.votes(it.self()) && condition.test(it.self()))
+                .filter(it -> roster.votes(it.self()) && !lacksFirstState(it) && condition.test(it.self()))
                 .toList();
+    }
+
+    private boolean lacksFirstState(Replica replica) {
+        return !stopsRemoved && replica.applied() == 0 && log.isPurged(0);
     }
 
     private boolean isMajority(List<Replica> some) {

@@ -1,54 +1,49 @@
 package meridian.spaces.command;
 
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.Machine;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
+import meridian.command.RemoteCommand;
 import meridian.command.Screen;
+import meridian.component.Formats;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.RegionStatus;
 import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SetHomeRequest;
+import meridian.protocol.ShardStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.spaces.SpaceHealthText;
-import meridian.spaces.Spaces;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates, shows and deletes spaces. */
-public abstract class SpaceCommand implements Callable<Integer> {
+public abstract class SpaceCommand extends RemoteCommand {
     private static final Duration READY_MAX = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
-    @Mixin
-    private final Remote remote;
-
-    final Screen screen;
-
-    private SpaceCommand(CommandContext context) {
-        this.remote = context.remote();
-        this.screen = context.screen();
+    SpaceCommand(CommandContext context) {
+        super(context);
     }
 
     public static CommandEntry group(CommandContext context) {
@@ -59,20 +54,61 @@ public abstract class SpaceCommand implements Callable<Integer> {
                         CommandEntry.of("create", () -> new Create(context)),
                         CommandEntry.of("list", () -> new ListSpaces(context)),
                         CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("move", () -> new Move(context, false)),
-                        CommandEntry.of("alter", () -> new CommandLine(new Move(context, true)).setCommandName("alter"))
+                        CommandEntry.of("split", () -> new SplitCommand(context)),
+                        CommandEntry.of("move", () -> new MoveCommand(context, false)),
+                        CommandEntry.of(
+                                        "alter",
+                                        () -> new CommandLine(new MoveCommand(context, true)).setCommandName("alter"))
                                 .hidden(),
                         CommandEntry.of("delete", () -> new Delete(context))));
     }
 
-    abstract void run(ClusterConnection cluster);
+    /** Shows what is pending until nothing is. */
+    final SpaceStatus follow(ClusterConnection cluster, String name, Function<SpaceStatus, Optional<String>> progress) {
+        String shown = "";
+        for (long changed = 0; ; LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
+            SpaceStatus space = find(cluster, name);
+            Optional<String> pending = progress.apply(space);
+            if (pending.isEmpty()) {
+                return space;
+            }
+            if (!pending.get().equals(shown)) {
+                shown = pending.get();
+                changed = Machine.ticker().nanos();
+                screen.remark("Space " + name + " " + shown + ".");
+            } else if (Machine.ticker().since(changed).compareTo(STEP_TIMEOUT) > 0) {
+                throw new Failure("There is no progress, but what was accepted stays in effect. See: " + Screen.COMMAND
+                        + " space show " + name);
+            }
+        }
+    }
 
-    @Override
-    public Integer call() {
-        return remote.with(cluster -> {
-            run(cluster);
-            return ExitCode.OK;
-        });
+    final void showShards(SpaceStatus space) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("SHARD", "KEYS", "SIZE", "REQUESTS/S", "HOME", "LEADER", "REPLICAS", "STATE"));
+        for (ShardStatus shard : space.getShardsList()) {
+            String activity = SpaceHealthText.activity(shard);
+            rows.add(List.of(
+                    Integer.toString(shard.getNumber()),
+                    SpaceHealthText.range(shard, space),
+                    shard.getSizeBytes() < 0 ? "-" : Formats.bytes(shard.getSizeBytes()),
+                    Long.toString(shard.getRequestsPerSecond()),
+                    shard.getGroup().getHome(),
+                    orDash(shard.getGroup().getLeader()),
+                    String.join(" ", SpaceHealthText.nodes(shard.getGroup(), ReplicaStatus::getVoter)),
+                    activity.isEmpty() ? "ready" : activity));
+        }
+        screen.table(rows);
+        screen.remark(
+                space.getSpareVoters() < 0
+                        ? "A shard has no majority."
+                        : "Tolerates the loss of: " + SpaceHealthText.canLose(space) + ".");
+    }
+
+    static boolean isLedFromHome(SpaceStatus group) {
+        return SpaceHealthText.leader(group)
+                .filter(leader -> leader.getRegion().equals(group.getHome()))
+                .isPresent();
     }
 
     private static SurveyResponse survey(ClusterConnection cluster) {
@@ -91,7 +127,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
     }
 
     /** Nodes announce their sites shortly after their first start. */
-    private static SurveyResponse awaitRegions(ClusterConnection cluster) {
+    static SurveyResponse awaitRegions(ClusterConnection cluster) {
         return await(
                 cluster,
                 survey -> survey.getSpaces(0).getReplicasList().stream()
@@ -120,7 +156,9 @@ public abstract class SpaceCommand implements Callable<Integer> {
                     orDash(space.getHome()),
                     orDash(space.getSurvive()),
                     SpaceHealthText.leader(space)
-                            .map(each -> each.getNode() + " " + each.getRegion())
+                            .map(each -> space.getShardsCount() > 1
+                                    ? space.getShardsCount() + " shards"
+                                    : each.getNode() + " " + each.getRegion())
                             .orElse(space.hasPaxos() ? "paxos" : "-"),
                     SpaceHealthText.voters(space),
                     SpaceHealthText.canLose(space),
@@ -137,6 +175,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 "Examples:",
                 "  meridian space create orders --home us --survive region",
                 "  meridian space create stock --home eu --survive zone --port 2479",
+                "  meridian space create events --sharded --split-at m",
                 "  meridian space create carts --kind paxos"
             })
     static final class Create extends SpaceCommand {
@@ -162,7 +201,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         @Option(
                 names = "--quota-mib",
                 paramLabel = "N",
-                description = "Size quota (default: that of the default space).")
+                description = "Size quota (default: that of the default space; none if sharded).")
         private int quota;
 
         @Option(
@@ -171,18 +210,40 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 description = "raft, with all of etcd's API, or paxos: single keys, no leader (default: raft).")
         private String kind = "raft";
 
+        @Option(
+                names = "--sharded",
+                description = "Divide the keys among several groups as they grow. There are no leases or locks.")
+        private boolean sharded;
+
+        @Option(
+                names = "--split-at",
+                paramLabel = "KEY",
+                description = "The first key of a further shard; may be repeated.")
+        private List<String> splitKeys = List.of();
+
+        @Option(
+                names = "--copies",
+                paramLabel = "N",
+                description = "Replicas of each key: 1, 3 or 5 (default: 3 if sharded, else one on every node).")
+        private int copies;
+
         Create(CommandContext context) {
             super(context);
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             String usual = awaitRegions(cluster).getRegionsCount() < 3 ? "zone" : "region";
             cluster.spaces()
                     .createSpace(CreateSpaceRequest.newBuilder()
                             .setName(name)
                             .setHome(home)
-                            .setSurvive(survive == null ? usual : survive)
+                            .setSurvive(Objects.requireNonNullElse(survive, copies == 1 ? "none" : usual))
+                            .setSharded(sharded)
+                            .setCopies(copies)
+                            .addAllSplitKeys(splitKeys.stream()
+                                    .map(ByteString::copyFromUtf8)
+                                    .toList())
                             .setPort(port)
                             .setKind(kind)
                             .setQuotaBytes((long) quota << 20)
@@ -199,10 +260,12 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
         /** Served from its home region, and by all nodes that are up. */
         private static boolean isServed(SpaceStatus space, SurveyResponse survey) {
-            return (space.hasPaxos()
-                            || SpaceHealthText.leader(space)
-                                    .filter(leader -> leader.getRegion().equals(space.getHome()))
-                                    .isPresent())
+            if (space.getCopies() > 0) {
+                return space.getShardsList().stream()
+                        .allMatch(shard -> isLedFromHome(shard.getGroup())
+                                && SpaceHealthText.activity(shard).isEmpty());
+            }
+            return (space.hasPaxos() || isLedFromHome(space))
                     && space.getReplicasList().stream()
                                     .filter(ReplicaStatus::getReady)
                                     .count()
@@ -225,7 +288,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             switch (output) {
                 case json -> screen.json(SpaceHealthText.json(survey(cluster)));
                 case text -> show(survey(cluster).getSpacesList());
@@ -235,7 +298,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     @Command(
             name = "show",
-            description = "Shows each node's role in a space, and the write cost in a Paxos space.",
+            description = "Shows a space's shards or each node's role in it, and the write cost in a Paxos space.",
             footer = {"", "Examples:", "  meridian space show carts"})
     static final class Show extends SpaceCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
@@ -246,8 +309,12 @@ public abstract class SpaceCommand implements Callable<Integer> {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             SpaceStatus space = find(cluster, name);
+            if (space.getCopies() > 0) {
+                showShards(space);
+                return;
+            }
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("NODE", "REGION", "ROLE", "READY", "WRITES", "ROUND TRIPS EACH", "CONFLICTS", "FAILED"));
             space.getReplicasList()
@@ -286,77 +353,6 @@ public abstract class SpaceCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "move",
-            description = "Moves a space's leader and voters to another home region, while it is in use.",
-            footer = {"", "Examples:", "  meridian space move orders --home eu"})
-    static final class Move extends SpaceCommand {
-        private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
-
-        @Option(names = "--detach", description = "Do not wait until it has moved.")
-        private boolean detach;
-
-        @Parameters(paramLabel = "NAME", description = "The space's name.")
-        private String name = "";
-
-        @Option(
-                names = "--home",
-                paramLabel = "REGION",
-                required = true,
-                description = "The leader's region; for the default space '' allows any.")
-        private String home = "";
-
-        Move(CommandContext context, boolean detach) {
-            super(context);
-            this.detach = detach;
-        }
-
-        @Override
-        void run(ClusterConnection cluster) {
-            awaitRegions(cluster);
-            cluster.spaces()
-                    .setHome(SetHomeRequest.newBuilder()
-                            .setName(name)
-                            .setHome(home)
-                            .build());
-            if (detach || home.isEmpty()) {
-                screen.remark("Space " + name + (home.isEmpty() ? " has no home now." : " moves to " + home + "."));
-            } else {
-                show(List.of(follow(cluster)));
-            }
-        }
-
-        private SpaceStatus follow(ClusterConnection cluster) {
-            String shown = "";
-            for (long changed = 0; ; LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
-                SpaceStatus space = find(cluster, name);
-                Optional<String> pending = pending(space);
-                if (pending.isEmpty()) {
-                    return space;
-                }
-                if (!pending.get().equals(shown)) {
-                    shown = pending.get();
-                    changed = Machine.ticker().nanos();
-                    screen.remark("Space " + name + " " + shown + ".");
-                } else if (Machine.ticker().since(changed).compareTo(STEP_TIMEOUT) > 0) {
-                    throw new Failure("The move makes no progress, but stays in effect. See: " + Screen.COMMAND
-                            + " space show " + name);
-                }
-            }
-        }
-
-        private Optional<String> pending(SpaceStatus space) {
-            if (!space.getHome().equals(home) || (space.getWantedVotersCount() == 0 && !name.equals(Spaces.DEFAULT))) {
-                return Optional.of("is waiting for its placement");
-            }
-            boolean atHome = SpaceHealthText.leader(space)
-                    .filter(leader -> leader.getRegion().equals(home))
-                    .isPresent();
-            return SpaceHealthText.move(space)
-                    .or(() -> atHome ? Optional.empty() : Optional.of("is transferring its leadership"));
-        }
-    }
-
-    @Command(
             name = "delete",
             description = "Deletes a space with all its keys.",
             footer = {"", "Examples:", "  meridian space delete orders"})
@@ -369,7 +365,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             cluster.spaces()
                     .deleteSpace(DeleteSpaceRequest.newBuilder().setName(name).build());
             screen.remark("Deleted " + name + ".");
@@ -390,7 +386,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             SurveyResponse survey = awaitRegions(cluster);
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "WOULD STOP WITHOUT IT"));

@@ -63,20 +63,20 @@ public final class LeaseRequests implements AutoCloseable {
     }
 
     public CompletableFuture<Reply<Store.Lease>> grant(Caller caller, long id, Duration timeToLive) {
-        long seconds =
-                Math.max(timeToLive.toSeconds(), config.leases().timeToLiveMin().toSeconds());
-        if (seconds > StoreConfig.Leases.SECONDS_MAX) {
+        StoreCommand.GrantLease grant = grant(id, timeToLive, config.leases(), randomness);
+        if (grant.seconds() > StoreConfig.Leases.SECONDS_MAX) {
             return CompletableFuture.completedFuture(
-                    new Reply.Refused<>(new StoreError.LeaseTooLong(seconds, StoreConfig.Leases.SECONDS_MAX)));
+                    new Reply.Refused<>(new StoreError.LeaseTooLong(grant.seconds(), StoreConfig.Leases.SECONDS_MAX)));
         }
-        long chosen = id == 0 ? choose() : id;
-        return submitter.submit(
-                StoreCodec.encode(new StoreCommand.GrantLease(chosen, seconds).from(caller)), ResultCodec.LEASE);
+        return submitter.submit(StoreCodec.encode(grant.from(caller)), ResultCodec.LEASE);
     }
 
-    /** A positive number; among 2^63 values a collision check is unnecessary. */
-    private long choose() {
-        return Math.max(1, randomness.nextLong() >>> 1);
+    /** @param id 0 for a random positive one; among 2^63 values a collision check is unnecessary */
+    public static StoreCommand.GrantLease grant(
+            long id, Duration timeToLive, StoreConfig.Leases limits, Randomness randomness) {
+        return new StoreCommand.GrantLease(
+                id == 0 ? Math.max(1, randomness.nextLong() >>> 1) : id,
+                Math.max(timeToLive.toSeconds(), limits.timeToLiveMin().toSeconds()));
     }
 
     public CompletableFuture<Reply<Store.Lease>> keepAlive(long id) {

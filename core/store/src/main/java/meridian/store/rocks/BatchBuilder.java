@@ -1,6 +1,8 @@
 package meridian.store.rocks;
 
 import java.util.Arrays;
+import meridian.base.Bytes;
+import meridian.base.Encryption;
 
 /**
  * Builds a RocksDB write batch in Java memory, so that an entry with thousands of rows crosses into native code once
@@ -15,12 +17,14 @@ public final class BatchBuilder {
     private static final byte[] NOTHING = {};
 
     private final int[] familyIds;
+    private final Encryption encryption;
     private byte[] array;
     private int length = HEADER_LENGTH;
     private int count;
 
     /** @param familyIds RocksDB's number of each family, by its place in {@link ColumnFamily} */
-    BatchBuilder(int[] familyIds, int capacity) {
+    BatchBuilder(int[] familyIds, Encryption encryption, int capacity) {
+        this.encryption = encryption;
         this.familyIds = familyIds;
         this.array = new byte[Math.max(capacity, HEADER_LENGTH)];
     }
@@ -31,6 +35,18 @@ public final class BatchBuilder {
 
     /** Puts a row whose value comes in two parts, which saves copying a user's value once more. */
     public void put(ColumnFamily family, byte[] key, byte[] head, byte[] tail) {
+        if (family.encryption(encryption).isEnabled()) {
+            append(
+                    family,
+                    key,
+                    encryption.encrypt(Bytes.wrap(head).concat(Bytes.wrap(tail)).array(), key),
+                    NOTHING);
+        } else {
+            append(family, key, head, tail);
+        }
+    }
+
+    private void append(ColumnFamily family, byte[] key, byte[] head, byte[] tail) {
         begin(VALUE, family, key.length + head.length + tail.length);
         string(key, NOTHING);
         string(head, tail);

@@ -1,5 +1,7 @@
 package meridian.store.rocks;
 
+import meridian.base.Encryption;
+
 /** The column families: sorted tables that share one atomic write and one flush. */
 public enum ColumnFamily {
     /** State metadata, a few rows. RocksDB requires a family of this name. */
@@ -24,6 +26,14 @@ public enum ColumnFamily {
 
     ColumnFamily(String title) {
         this.title = title;
+    }
+
+    /** Families that hold nothing but keys, revisions and lease IDs are not encrypted. */
+    Encryption encryption(Encryption ofStore) {
+        return switch (this) {
+            case META, CHANGES, SESSIONS, ACCESS -> ofStore;
+            case LATEST, HISTORY, LEASES -> Encryption.NONE;
+        };
     }
 
     String title() {

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.base.Encryption;
 import meridian.base.Invariant;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -36,7 +37,12 @@ public final class Database {
     private final List<ColumnFamilyHandle> families;
     private final int[] familyIds;
     private final long recentRowsBytes;
+    private final Encryption encryption;
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
+    private final CompactRangeOptions compaction = new CompactRangeOptions()
+            .setExclusiveManualCompaction(false)
+            .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
+            .setCanceled(false);
     private final AtomicInteger holders = new AtomicInteger(1);
     private final Runnable whenClosed;
 
@@ -53,6 +59,7 @@ public final class Database {
         this.families = List.copyOf(families);
         this.familyIds = families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
         this.recentRowsBytes = config.recentRowsBytes();
+        this.encryption = config.encryption();
         this.whenClosed = whenClosed;
     }
 
@@ -78,7 +85,7 @@ public final class Database {
     }
 
     /** Reads one row of {@link ColumnFamily#META} from a database that is not open. */
-    public static Optional<byte[]> peek(Path folder, byte[] key) {
+    public static Optional<byte[]> peek(Path folder, byte[] key, Encryption encryption) {
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
             List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -89,7 +96,7 @@ public final class Database {
                     handles)) {
                 Optional<byte[]> row = Optional.ofNullable(rocks.get(key));
                 handles.forEach(ColumnFamilyHandle::close);
-                return row;
+                return row.map(value -> encryption.decrypt(value, key));
             }
         } catch (RocksDBException e) {
             throw failure("looking into", e);
@@ -113,6 +120,7 @@ public final class Database {
         families.forEach(ColumnFamilyHandle::close);
         rocks.close();
         withoutLog.close();
+        compaction.close();
         tuning.close();
         whenClosed.run();
     }
@@ -124,7 +132,8 @@ public final class Database {
     /** @param options one that reads a snapshot, or one that reads what is newest */
     Optional<byte[]> get(ColumnFamily family, ReadOptions options, byte[] key) {
         try {
-            return Optional.ofNullable(rocks.get(handle(family), options, key));
+            return Optional.ofNullable(rocks.get(handle(family), options, key))
+                    .map(value -> family.encryption(encryption).decrypt(value, key));
         } catch (RocksDBException e) {
             throw failure("reading", e);
         }
@@ -132,7 +141,7 @@ public final class Database {
 
     /** @param options taken over by the scan */
     Scan scan(ColumnFamily family, ReadOptions options, byte[] from, byte[] to) {
-        return new Scan(rocks, handle(family), options, from, to);
+        return new Scan(rocks, handle(family), family.encryption(encryption), options, from, to);
     }
 
     /** An empty row cache, for the writer. */
@@ -141,7 +150,7 @@ public final class Database {
     }
 
     public BatchBuilder batch(int capacity) {
-        return new BatchBuilder(familyIds, capacity);
+        return new BatchBuilder(familyIds, encryption, capacity);
     }
 
     /** Writes all rows of the batch or none. They are durable after the next {@link #flush}. */
@@ -191,15 +200,20 @@ public final class Database {
 
     /** Rewrites all files without their deleted rows. */
     public void compactFiles() {
-        try (CompactRangeOptions options = new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
+        try {
             for (ColumnFamilyHandle family : families) {
-                rocks.compactRange(family, null, null, options);
+                rocks.compactRange(family, null, null, compaction);
             }
         } catch (RocksDBException e) {
-            throw failure("compacting", e);
+            if (!compaction.canceled()) {
+                throw failure("compacting", e);
+            }
         }
+    }
+
+    /** Makes {@link #compactFiles} return early, from now on. */
+    public void cancelCompaction() {
+        compaction.setCanceled(true);
     }
 
     /** Sums a RocksDB property over all families. */

@@ -8,6 +8,7 @@ import java.util.function.BiConsumer;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.base.KeyRange;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
@@ -24,15 +25,22 @@ public final class LocalTable implements AutoCloseable {
     private final RocksDB rocks;
     private final ManifestChecksum seal;
     private final WriteOptions synced;
+    private final Encryption encryption;
 
     /** @throws DamagedData if it is missing or may have lost data */
     public LocalTable(Path folder, StorageConfig config, Disk disk) {
         ManifestChecksum.check(disk, folder);
         settings = new RocksSettings(config);
+        encryption = config.encryption();
         rocks = open(folder, settings);
         synced = new WriteOptions().setSync(true);
-        seal = new ManifestChecksum(disk, folder);
-        seal.write();
+        try {
+            seal = new ManifestChecksum(disk, folder);
+            seal.write();
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
     }
 
     /** Creates an empty table, replacing any existing one. */
@@ -66,7 +74,8 @@ public final class LocalTable implements AutoCloseable {
 
     public Optional<ByteReader> get(Bytes key) {
         try {
-            return Optional.ofNullable(rocks.get(key.array())).map(ByteReader::new);
+            return Optional.ofNullable(rocks.get(key.array()))
+                    .map(value -> new ByteReader(encryption.decrypt(value, key.array())));
         } catch (RocksDBException e) {
             throw Database.failure("reading", e);
         }
@@ -77,7 +86,7 @@ public final class LocalTable implements AutoCloseable {
         try (RocksIterator rows = rocks.newIterator()) {
             rows.seek(range.start().array());
             for (int left = limit; left > 0 && rows.isValid() && range.contains(Bytes.wrap(rows.key())); left--) {
-                each.accept(Bytes.wrap(rows.key()), new ByteReader(rows.value()));
+                each.accept(Bytes.wrap(rows.key()), new ByteReader(encryption.decrypt(rows.value(), rows.key())));
                 rows.next();
             }
             rows.status();
@@ -101,7 +110,10 @@ public final class LocalTable implements AutoCloseable {
                 if (row.getValue().isEmpty()) {
                     batch.delete(row.getKey().array());
                 } else {
-                    batch.put(row.getKey().array(), row.getValue().array());
+                    batch.put(
+                            row.getKey().array(),
+                            encryption.encrypt(
+                                    row.getValue().array(), row.getKey().array()));
                 }
             }
             rocks.write(synced, batch);

@@ -1,5 +1,6 @@
 package meridian.store.rocks;
 
+import meridian.base.Encryption;
 import meridian.base.Invariant;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -13,6 +14,7 @@ public final class Scan implements AutoCloseable {
     private final RocksIterator iterator;
     private final ReadOptions options;
     private final Slice end;
+    private final Encryption encryption;
     private boolean valid;
 
     /**
@@ -21,7 +23,8 @@ public final class Scan implements AutoCloseable {
      * @param options taken over, closed with the scan
      * @param to the end; empty for the family's end
      */
-    Scan(RocksDB rocks, ColumnFamilyHandle family, ReadOptions options, byte[] from, byte[] to) {
+    Scan(RocksDB rocks, ColumnFamilyHandle family, Encryption encryption, ReadOptions options, byte[] from, byte[] to) {
+        this.encryption = encryption;
         this.options = options;
         this.end = new Slice(to);
         if (to.length > 0) {
@@ -71,7 +74,7 @@ public final class Scan implements AutoCloseable {
     }
 
     public byte[] value() {
-        return iterator.value();
+        return encryption.isEnabled() ? encryption.decrypt(iterator.value(), key()) : iterator.value();
     }
 
     @Override

@@ -1,12 +1,14 @@
 package meridian.store.rocks;
 
+import meridian.base.Encryption;
 import meridian.server.config.Checks;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /** Storage and off-heap memory settings. None affects the result of a command, so nodes may differ. */
-public record StorageConfig(long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs) {
+public record StorageConfig(
+        long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs, Encryption encryption) {
     private static final long MEGABYTE = 1L << 20;
 
     /** For three nodes that share a small machine. */
@@ -39,6 +41,15 @@ public record StorageConfig(long writeBufferBytes, long blockCacheBytes, long re
         atLeast(checks, "store.block-cache-bytes", blockCacheBytes, MEGABYTE);
         atLeast(checks, "store.recent-rows-bytes", recentRowsBytes, 64 << 10);
         checks.done();
+    }
+
+    /** Without encryption. */
+    public StorageConfig(long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs) {
+        this(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, Encryption.NONE);
+    }
+
+    public StorageConfig with(Encryption other) {
+        return new StorageConfig(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, other);
     }
 
     private static void atLeast(Checks checks, String name, long value, long least) {

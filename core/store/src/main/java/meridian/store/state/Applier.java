@@ -2,10 +2,12 @@ package meridian.store.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import meridian.access.Access;
 import meridian.access.AccessOverlay;
 import meridian.base.Bytes;
 import meridian.base.Invariant;
+import meridian.base.KeyRange;
 import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
@@ -13,7 +15,9 @@ import meridian.server.Refusal;
 import meridian.store.WatchEvent;
 import meridian.store.rocks.AccessRows;
 import meridian.store.rocks.BatchBuilder;
+import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Database;
+import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
 
 /** Applies entries to one database. Confined to the apply thread. */
@@ -21,10 +25,14 @@ final class Applier implements AutoCloseable {
     /** Initial batch capacity besides the commands, which the history roughly doubles: avoids repeated growth. */
     private static final int BATCH_BYTES_USUAL = 16 * 1024;
 
+    /** The position of a shard's first state. Its log starts behind it, so later members get a snapshot. */
+    private static final Position FOUNDED = new Position(1, 1);
+
     private final Database database;
     private final int newestFeatureLevel;
     private final Stored stored;
-    private final DedupSessions sessions;
+    private DedupSessions sessions;
+    private ShardState shard;
     private State state;
     private Access access;
 
@@ -36,6 +44,7 @@ final class Applier implements AutoCloseable {
         this.state = known(State.read(stored));
         this.access = AccessRows.read(stored);
         this.sessions = DedupSessions.read(stored);
+        this.shard = ShardOverlay.read(stored);
     }
 
     /** Continuing with unknown commands would make this replica diverge. */
@@ -57,6 +66,41 @@ final class Applier implements AutoCloseable {
 
     Access access() {
         return access;
+    }
+
+    ShardState shard() {
+        return shard;
+    }
+
+    /** Turns an empty or a sealed state into the first state of a shard. The result is the same on all replicas. */
+    void found(KeyRange range) {
+        Invariant.check(
+                shard.sealed() || state.equals(State.EMPTY), "a shard would start from a state that can change");
+        BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
+        try (Scan scan = stored.sweep(ColumnFamily.SESSIONS)) {
+            for (; scan.isValid(); scan.next()) {
+                batch.delete(ColumnFamily.SESSIONS, scan.key());
+            }
+        }
+        StateCounters counters = new StateCounters(state);
+        counters.leaveGroup();
+        counters.raiseFeatureLevel(FeatureLevel.SHARDS);
+        resetShard(Optional.of(range), counters.state(FOUNDED), batch);
+        sessions = DedupSessions.read(stored);
+    }
+
+    /** See {@link StoreMachine#rewind}. */
+    void rewind(long revision) {
+        StateCounters counters = new StateCounters(state);
+        Rewind.run(database, counters, shard.range().orElse(KeyRange.ALL), revision);
+        resetShard(shard.range(), counters.state(state.applied()), database.batch(BATCH_BYTES_USUAL));
+    }
+
+    private void resetShard(Optional<KeyRange> range, State next, BatchBuilder batch) {
+        ShardOverlay draft = new ShardOverlay(shard, batch);
+        draft.reset(range);
+        commit(next, batch);
+        shard = draft.now();
     }
 
     record Applied(List<Bytes> responses, AppliedListener.Changes changes) {}
@@ -106,8 +150,9 @@ final class Applier implements AutoCloseable {
 
     private List<Bytes> run(Entry entry, WriteOverlay overlay, AccessOverlay accessDraft, BatchBuilder batch) {
         DedupOverlay dedup = new DedupOverlay(sessions, batch, entry.position().index());
-        CommandRunner runner =
-                new CommandRunner(overlay, accessDraft, dedup, entry.position().term());
+        ShardOverlay shardDraft = new ShardOverlay(shard, batch);
+        CommandRunner runner = new CommandRunner(
+                overlay, accessDraft, dedup, shardDraft, entry.position().term());
         List<Bytes> responses = new ArrayList<>(entry.commands().size());
         long timestamp = entry.timestamp().bits();
         for (Command command : entry.commands()) {
@@ -115,6 +160,7 @@ final class Applier implements AutoCloseable {
             responses.add(dedup.once(command, runner));
         }
         dedup.finish();
+        shard = shardDraft.now();
         return responses;
     }
 

@@ -9,6 +9,7 @@ import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
@@ -28,9 +29,11 @@ final class CommandRunner {
     private final StateCounters counters;
     private final AccessOverlay access;
     private final DedupOverlay sessions;
+    private final ShardOverlay shard;
     private final long term;
 
-    CommandRunner(WriteOverlay overlay, AccessOverlay access, DedupOverlay sessions, long term) {
+    CommandRunner(WriteOverlay overlay, AccessOverlay access, DedupOverlay sessions, ShardOverlay shard, long term) {
+        this.shard = shard;
         this.overlay = overlay;
         this.counters = overlay.counters();
         this.access = access;
@@ -48,8 +51,27 @@ final class CommandRunner {
         return run(command);
     }
 
-    private Bytes run(StoreCommand command) {
+    /** Each replica of a child starts from its own copy of the sealed state, so nothing that children inherit may change. */
+    private static boolean isAllowedWhenSealed(StoreCommand command) {
         return switch (command) {
+            case StoreCommand.OpenSession _,
+                    StoreCommand.CloseSession _,
+                    StoreCommand.AddMember _,
+                    StoreCommand.ForgetMember _,
+                    StoreCommand.Shard(ShardCommand.Resolve _),
+                    StoreCommand.Shard(ShardCommand.Recover _),
+                    StoreCommand.Shard(ShardCommand.Forget _) -> true;
+            default -> false;
+        };
+    }
+
+    private Bytes run(StoreCommand command) {
+        if (shard.isSealed() && !isAllowedWhenSealed(command)) {
+            return respond(ResultCodec.NUMBER, new Reply.Refused<>(new StoreError.Sealed()));
+        }
+        return switch (command) {
+            case StoreCommand.Shard(ShardCommand<?> inner) ->
+                new ShardRunner(overlay, shard, this::refusal, term).run(inner);
             case StoreCommand.Transact(Transaction transaction) ->
                 respond(ResultCodec.TRANSACTION, transact(transaction));
             case StoreCommand.Compact(long revision) -> respond(ResultCodec.NUMBER, compact(revision));
@@ -104,10 +126,14 @@ final class CommandRunner {
         return sessions.find(nonce).orElseGet(() -> sessions.open(counters.newSession(overlay.writing()), nonce));
     }
 
-    private Reply<Store.TransactionResult> transact(Transaction transaction) {
-        Optional<StoreError> refusal = corruption()
+    private Optional<StoreError> refusal(Transaction transaction) {
+        return corruption()
                 .or(() -> TransactionCheck.refusal(transaction))
                 .or(() -> spaceRefusal(TransactionCheck.putBytes(transaction)));
+    }
+
+    private Reply<Store.TransactionResult> transact(Transaction transaction) {
+        Optional<StoreError> refusal = refusal(transaction);
         return refusal.isPresent()
                 ? new Reply.Refused<>(refusal.get())
                 : new TransactionRunner(overlay).run(transaction, term);
@@ -141,7 +167,11 @@ final class CommandRunner {
         if (revision <= counters.compacted()) {
             return new Reply.Refused<>(new StoreError.Compacted(counters.compacted()));
         }
-        counters.compact(revision, overlay.deadBefore(revision));
+        if (revision > shard.now().closed(KeyRange.ALL, counters.revision())) {
+            return new Reply.Refused<>(new StoreError.Locked(0));
+        }
+        // A shard writes into the past, so its freed bytes are counted when they are removed.
+        counters.compact(revision, shard.now().range().isPresent() ? 0 : overlay.deadBefore(revision));
         return done(revision);
     }
 

@@ -24,8 +24,14 @@ public final class FeatureLevel {
     /** Components keep their state in {@link meridian.store.SystemKeys}, and members can be drained. */
     public static final int SYSTEM_STATE = 4;
 
+    /** Sharded spaces, spaces with a number of copies, and transactions across groups. */
+    public static final int SHARDS = 5;
+
+    /** S3's Object Lock and customer keys, which an older node would not enforce. */
+    public static final int OBJECT_LOCK = 6;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = SYSTEM_STATE;
+    public static final int NEWEST = OBJECT_LOCK;
 
     private FeatureLevel() {}
 
@@ -38,6 +44,7 @@ public final class FeatureLevel {
             case StoreCommand.ChangeAccess(AccessChange.RevokePermission(String _, String kind, Bytes _, Bytes _)) ->
                 of(kind);
             case StoreCommand.ChangeCatalogue _ -> SPACES;
+            case StoreCommand.Shard _ -> SHARDS;
             default -> FIRST;
         };
     }

@@ -1,9 +1,13 @@
 package meridian.store.state;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Disk;
+import meridian.base.KeyRange;
 import meridian.raft.Position;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
@@ -26,8 +30,9 @@ final class Generation {
         this.checksum = checksum;
         this.applier = applier;
         this.durable = applier.state().applied();
-        this.view = new View(database, applier.state(), applier.access());
-        this.compactor = HistoryCompactor.start(database, applier.state().compacted());
+        this.view = new View(database, applier.state(), applier.access(), applier.shard());
+        this.compactor = HistoryCompactor.start(
+                database, applier.state().compacted(), applier.shard().range(), this::publish);
     }
 
     /**
@@ -40,22 +45,39 @@ final class Generation {
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> {
             database.verify();
-            return begin(disk, database, newestFeatureLevel);
+            return begin(disk, new Applier(database, newestFeatureLevel));
         });
     }
 
-    /** Creates an empty state in a folder that does not exist yet. */
+    /**
+     * Creates a state: an empty one, or from a checkpoint that this process has just put into the folder.
+     *
+     * @param shard the range, if it is the first state of a shard
+     */
     static Generation create(
-            Disk disk, Path folder, StorageConfig config, int newestFeatureLevel, Runnable whenClosed) {
+            Disk disk,
+            Path folder,
+            StorageConfig config,
+            int newestFeatureLevel,
+            Optional<KeyRange> shard,
+            Runnable whenClosed) {
         disk.createFolders(folder);
         Database database = Database.open(folder, config, whenClosed);
-        return closeOnFailure(database, () -> begin(disk, database, newestFeatureLevel));
+        return closeOnFailure(database, () -> {
+            Applier applier = new Applier(database, newestFeatureLevel);
+            shard.ifPresent(range -> {
+                applier.found(range);
+                database.flush();
+            });
+            return begin(disk, applier);
+        });
     }
 
-    private static Generation begin(Disk disk, Database database, int newestFeatureLevel) {
-        ManifestChecksum checksum = new ManifestChecksum(disk, database.folder());
+    private static Generation begin(Disk disk, Applier applier) {
+        ManifestChecksum checksum =
+                new ManifestChecksum(disk, applier.database().folder());
         checksum.write();
-        return new Generation(disk, checksum, new Applier(database, newestFeatureLevel));
+        return new Generation(disk, checksum, applier);
     }
 
     private static Generation closeOnFailure(Database database, Supplier<Generation> open) {
@@ -71,8 +93,16 @@ final class Generation {
         return database;
     }
 
-    Applier applier() {
-        return applier;
+    /** Changes the state, and makes that visible. */
+    synchronized <T> T change(Function<Applier, T> change) {
+        T result = change.apply(applier);
+        publish();
+        return result;
+    }
+
+    synchronized void update(Consumer<Applier> change) {
+        change.accept(applier);
+        publish();
     }
 
     State state() {
@@ -84,10 +114,9 @@ final class Generation {
         return view;
     }
 
-    /** Makes what was applied visible. */
-    void publish() {
+    private synchronized void publish() {
         View before = view;
-        View next = new View(database, applier.state(), applier.access());
+        View next = new View(database, applier.state(), applier.access(), applier.shard());
         view = next;
         before.close();
         if (next.compactedRevision() > before.compactedRevision()) {

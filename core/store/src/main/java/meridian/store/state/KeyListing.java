@@ -26,11 +26,12 @@ record KeyListing(Stored stored) {
     /** Of all values of one history together. */
     private static final int HISTORY_BYTES_MAX = 1 << 20;
 
-    Listing list(ListQuery sample) {
-        KeyRange all = SystemKeys.hide(KeyRange.prefix(sample.prefix()));
+    Listing list(ListQuery sample, KeyRange within) {
+        KeyRange all = SystemKeys.hide(KeyRange.prefix(sample.prefix())).intersect(within);
         List<Entry> keys = new ArrayList<>();
         List<Bytes> folders = new ArrayList<>();
-        Optional<Bytes> next = Optional.of(sample.after().orElse(all.start()));
+        Optional<Bytes> next = Optional.of(
+                sample.after().filter(key -> key.compareTo(all.start()) > 0).orElse(all.start()));
         while (next.isPresent() && keys.size() + folders.size() < sample.limit()) {
             next = collect(sample, new KeyRange(next.get(), all.end()), keys, folders);
         }

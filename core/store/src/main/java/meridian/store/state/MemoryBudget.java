@@ -28,6 +28,10 @@ final class MemoryBudget {
         return new MemoryBudget("bytes that the transactions of one entry delete", 256L << 20);
     }
 
+    long taken() {
+        return taken;
+    }
+
     long max() {
         return limit.max();
     }

@@ -34,8 +34,7 @@ public final class RangeReader {
         this.query = query;
         this.values = values;
         this.bytesMax = bytesMax;
-        this.sorts =
-                query.sortTarget() != RangeQuery.SortTarget.KEY || query.sortOrder() == RangeQuery.SortOrder.DESCENDING;
+        this.sorts = !query.isInKeyOrder();
         this.keep = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
     }
 
@@ -185,7 +184,7 @@ public final class RangeReader {
                 keyValue.lease());
     }
 
-    static long size(Result.Read read) {
+    public static long size(Result.Read read) {
         return read.keyValues().stream()
                 .mapToLong(found -> size(found.key(), found.value().length()))
                 .sum();

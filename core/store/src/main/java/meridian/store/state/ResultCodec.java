@@ -51,6 +51,27 @@ public final class ResultCodec {
 
     /** The result codec of one kind of command. */
     public record Of<T>(BiConsumer<ByteWriter, T> write, Function<ByteReader, T> read) {
+        public ByteWriter write(ByteWriter writer, T value) {
+            write.accept(writer, value);
+            return writer;
+        }
+
+        public T read(ByteReader reader) {
+            return read.apply(reader);
+        }
+
+        public Of<Optional<T>> optional() {
+            return new Of<>(
+                    (writer, value) -> list().write(writer, value.stream().toList()),
+                    reader -> list().read(reader).stream().findFirst());
+        }
+
+        public Of<List<T>> list() {
+            return new Of<>(
+                    (writer, values) -> writer.list(values, each -> write(writer, each)),
+                    reader -> reader.list(() -> read(reader)));
+        }
+
         public Bytes encode(CommandResult<T> response) {
             ByteWriter writer = new ByteWriter(CAPACITY).u8(VERSION);
             switch (response) {
@@ -164,7 +185,7 @@ public final class ResultCodec {
         return keyValues;
     }
 
-    private static void writeKeyValue(ByteWriter writer, KeyValue keyValue) {
+    public static void writeKeyValue(ByteWriter writer, KeyValue keyValue) {
         writer.bytes(keyValue.key())
                 .bytes(keyValue.value())
                 .varint(keyValue.createRevision())
@@ -173,7 +194,7 @@ public final class ResultCodec {
                 .varint(keyValue.lease());
     }
 
-    private static KeyValue readKeyValue(ByteReader reader) {
+    public static KeyValue readKeyValue(ByteReader reader) {
         return new KeyValue(
                 reader.bytes(), reader.bytes(), reader.varint(), reader.varint(), reader.varint(), reader.varint());
     }

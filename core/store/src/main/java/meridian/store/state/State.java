@@ -6,6 +6,7 @@ import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Encryption;
 import meridian.raft.Position;
 import meridian.raft.UnstartedMember;
 import meridian.store.Store;
@@ -98,8 +99,8 @@ public record State(
     }
 
     /** Reads the state from a database that is not open. */
-    static State peek(Path folder) {
-        return Database.peek(folder, KEY).map(State::decode).orElse(EMPTY);
+    static State peek(Path folder, Encryption encryption) {
+        return Database.peek(folder, KEY, encryption).map(State::decode).orElse(EMPTY);
     }
 
     void write(BatchBuilder batch, State before) {

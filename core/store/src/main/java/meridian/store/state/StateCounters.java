@@ -3,11 +3,13 @@ package meridian.store.state;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.raft.Position;
 import meridian.raft.UnstartedMember;
+import meridian.store.KeyValue;
 import meridian.store.Store;
 import meridian.store.rocks.Version;
 
@@ -73,9 +75,33 @@ public final class StateCounters {
         return revision;
     }
 
+    void raiseRevision(long to) {
+        revision = Math.max(revision, to);
+    }
+
+    /** Drops what belongs to the group rather than to its keys. */
+    void leaveGroup() {
+        lastSession = 0;
+        setQuota("", 0);
+        alarms.clear();
+        unstarted = List.of();
+    }
+
+    /** Takes back the change from one version of a key to the next. */
+    void undo(Optional<KeyValue> previous, Optional<KeyValue> next) {
+        previous.ifPresent(version -> {
+            dead -= State.sizeOf(version.key(), version.value());
+            keys++;
+        });
+        next.ifPresent(version -> {
+            written -= State.sizeOf(version.key(), version.value());
+            keys--;
+        });
+    }
+
     /** One change was made at the revision. */
     void advance(long changedAt) {
-        revision = changedAt;
+        raiseRevision(changedAt);
         if (changes == deadAfter.length) {
             deadAfter = Arrays.copyOf(deadAfter, 2 * changes);
         }

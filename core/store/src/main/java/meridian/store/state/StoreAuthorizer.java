@@ -42,6 +42,9 @@ public final class StoreAuthorizer {
     Optional<StoreError> refusal(StoreCommand command) {
         return switch (command) {
             case StoreCommand.Transact(Transaction transaction) -> refusal(transaction);
+            case StoreCommand.Shard(ShardCommand.Execute execute) -> refusal(execute.part());
+            case StoreCommand.Shard(ShardCommand.Prepare prepare) -> refusal(prepare.part());
+            case StoreCommand.Shard(ShardCommand.Decide decide) -> refusal(decide.part());
             case StoreCommand.GrantLease _ -> login();
             case StoreCommand.RevokeLease(long id) -> login().or(() -> writingKeysOf(id));
             case StoreCommand.Compact _ -> admin();
@@ -58,9 +61,18 @@ public final class StoreAuthorizer {
                     StoreCommand.RaiseFeatureLevel _,
                     StoreCommand.ChangeCatalogue _,
                     StoreCommand.AdoptAccess _,
+                    StoreCommand.Shard _,
                     StoreCommand.OnBehalf _ ->
                 isNode ? Optional.empty() : refused(Optional.of(AccessProblem.PERMISSION_DENIED));
         };
+    }
+
+    public Optional<StoreError> refusal(Part part) {
+        Optional<StoreError> refusal = refusal(part.transaction());
+        for (KeyRange range : part.laterReads()) {
+            refusal = refusal.or(() -> read(range));
+        }
+        return refusal;
     }
 
     /** As in etcd, both branches must be allowed, whichever is taken: a refusal must not depend on the data. */
@@ -69,7 +81,8 @@ public final class StoreAuthorizer {
             return Optional.empty();
         }
         for (Comparison comparison : transaction.comparisons()) {
-            Optional<StoreError> refusal = read(comparison.range());
+            Optional<StoreError> refusal =
+                    comparison.range().equals(Part.ELSEWHERE) ? Optional.empty() : read(comparison.range());
             if (refusal.isPresent()) {
                 return refusal;
             }

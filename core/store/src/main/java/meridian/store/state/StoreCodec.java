@@ -39,6 +39,7 @@ public final class StoreCodec {
     private static final int RAISE_FEATURE_LEVEL = 14;
     private static final int CHANGE_CATALOGUE = 15;
     private static final int ADOPT_ACCESS = 16;
+    private static final int SHARD = 17;
 
     private static final int ALARM_RAISE = 1;
     private static final int ALARM_CLEAR = 2;
@@ -56,6 +57,7 @@ public final class StoreCodec {
         switch (command) {
             case StoreCommand.Transact(Transaction transaction) ->
                 TransactionCodec.write(writer.u8(TRANSACT), transaction);
+            case StoreCommand.Shard(ShardCommand<?> inner) -> ShardCodec.write(writer.u8(SHARD), inner);
             case StoreCommand.Compact(long revision) -> writer.u8(COMPACT).varint(revision);
             case StoreCommand.GrantLease(long id, long seconds) ->
                 writer.u8(GRANT_LEASE).varint(id).varint(seconds);
@@ -116,6 +118,7 @@ public final class StoreCodec {
             case CHANGE_CATALOGUE -> new StoreCommand.ChangeCatalogue(reader.bytes(), reader.bytes());
             case ADOPT_ACCESS -> new StoreCommand.AdoptAccess(AccessCodec.readAll(reader));
             case CHANGE_ACCESS -> new StoreCommand.ChangeAccess(AccessCodec.readChange(reader));
+            case SHARD -> new StoreCommand.Shard(ShardCodec.read(reader));
             case ON_BEHALF -> readBehalf(reader);
             default -> throw new Malformed("an unknown command " + tag);
         };
@@ -126,6 +129,8 @@ public final class StoreCodec {
         return switch (command) {
             case StoreCommand.Transact(Transaction transaction) -> 16 + TransactionCodec.estimate(transaction);
             case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> 32 + capacity(inner);
+            case StoreCommand.Shard(ShardCommand.Execute execute) ->
+                32 + TransactionCodec.estimate(execute.part().transaction());
             default -> 32;
         };
     }

@@ -74,6 +74,8 @@ public sealed interface StoreCommand {
     /** In a space's group: adopts users and roles, unless it has newer ones. Returns the access revision. */
     record AdoptAccess(Access access) implements StoreCommand {}
 
+    record Shard(ShardCommand<?> command) implements StoreCommand {}
+
     /** Executed only if the caller is authorized at apply time; returns the command's result. */
     record OnBehalf(Caller caller, StoreCommand command) implements StoreCommand {}
 

@@ -30,6 +30,9 @@ final class StoreErrorCodec {
             case StoreError.NoSpace(long used, long quota) ->
                 writer.u8(11).varint(used).varint(quota);
             case StoreError.Corrupt() -> writer.u8(12);
+            case StoreError.Locked(long age) -> writer.u8(16).varint(age);
+            case StoreError.Sealed() -> writer.u8(17);
+            case StoreError.Fenced(long fence) -> writer.u8(18).varint(fence);
             case StoreError.AccessRefused(AccessProblem problem) ->
                 EnumCodes.ACCESS_PROBLEM.write(writer.u8(14), problem);
             case StoreError.FeatureLevelTooLow(int needed, int current) ->
@@ -57,6 +60,9 @@ final class StoreErrorCodec {
             case 13 -> new StoreError.TooManyRequests(readLimit(reader));
             case 14 -> new StoreError.AccessRefused(EnumCodes.ACCESS_PROBLEM.read(reader));
             case 15 -> new StoreError.FeatureLevelTooLow((int) reader.varint(), (int) reader.varint());
+            case 16 -> new StoreError.Locked(reader.varint());
+            case 17 -> new StoreError.Sealed();
+            case 18 -> new StoreError.Fenced(reader.varint());
             default -> throw new Malformed("an unknown error " + tag);
         };
     }

@@ -1,7 +1,10 @@
 package meridian.store.state;
 
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -13,6 +16,7 @@ import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
 import meridian.raft.Command;
@@ -28,9 +32,13 @@ import meridian.store.rocks.DamagedData;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
 import meridian.store.rocks.StorageConfig;
+import meridian.store.rocks.Stored;
 
 /** The replicated state: keys, leases, sessions and alarms on RocksDB, changed by the log and read through views. */
 public final class StoreMachine implements StateMachine, AutoCloseable {
+    /** The file in an encrypted snapshot that has the ID of its data key. */
+    private static final String DATA_KEY = "DATA_KEY";
+
     private final Disk disk;
     private final StorageConfig config;
     private final StateFolders folders;
@@ -42,12 +50,25 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     private volatile Generation generation;
     private volatile boolean closed;
 
-    private StoreMachine(Disk disk, StorageConfig config, StateFolders folders, int newestFeatureLevel) {
+    private StoreMachine(
+            Disk disk, StorageConfig config, StateFolders folders, int newestFeatureLevel, Optional<Seed> seed) {
         this.disk = disk;
         this.newestFeatureLevel = newestFeatureLevel;
         this.config = config;
         this.folders = folders;
-        this.generation = folders.hasActive() ? open(folders.active()) : create();
+        this.generation = folders.hasActive() ? open(folders.active()) : create(seed);
+    }
+
+    /**
+     * The first state of a shard.
+     *
+     * @param parent a sealed state, whose files are shared by hard links; empty for a new space
+     */
+    public record Seed(KeyRange range, Optional<StoreMachine> parent) {}
+
+    /** Creates a shard's state in an empty folder. It is durable when this returns. */
+    public static StoreMachine found(Path folder, StorageConfig config, Disk disk, Seed seed) {
+        return new StoreMachine(disk, config, new StateFolders(disk, folder), FeatureLevel.NEWEST, Optional.of(seed));
     }
 
     /**
@@ -62,16 +83,22 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /** Opens it as a version that supports commands up to this level. */
     public static StoreMachine open(Path folder, StorageConfig config, Disk disk, int newestFeatureLevel) {
-        return new StoreMachine(disk, config, new StateFolders(disk, folder), newestFeatureLevel);
+        return new StoreMachine(disk, config, new StateFolders(disk, folder), newestFeatureLevel, Optional.empty());
     }
 
     private Generation open(Path folder) {
         return Generation.open(disk, folder, config, newestFeatureLevel, () -> closed(folder));
     }
 
-    private Generation create() {
+    private Generation create(Optional<Seed> seed) {
         Path folder = folders.reserve();
-        Generation created = Generation.create(disk, folder, config, newestFeatureLevel, () -> closed(folder));
+        seed.flatMap(Seed::parent)
+                .ifPresent(parent -> parent.using(held -> {
+                    held.database().checkpoint(folder);
+                    return held;
+                }));
+        Generation created = Generation.create(
+                disk, folder, config, newestFeatureLevel, seed.map(Seed::range), () -> closed(folder));
         return activate(folder, created);
     }
 
@@ -107,6 +134,41 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     /** Users, roles and permissions in the newest state. */
     public Access access() {
         return generation.view().access();
+    }
+
+    /** In the newest state. */
+    public ShardState shard() {
+        return generation.view().shard();
+    }
+
+    /**
+     * Returns the keys to a revision, and drops unfinished transactions. Only for a copy that has applied no entry since it was opened.
+     * The state's own revision stays, so that none is used twice.
+     *
+     * @throws IllegalStateException if the state does not have exactly the changes up to the revision
+     */
+    public void rewind(long revision) {
+        State state = generation.state();
+        if (revision < state.compacted() || revision > shard().closed(KeyRange.ALL, state.revision())) {
+            throw new IllegalStateException("revision " + revision + " is compacted or incomplete");
+        }
+        generation.update(applier -> applier.rewind(revision));
+    }
+
+    /** The size of all versions in a shard; empty while it still has other keys of its parent. */
+    public OptionalLong size() {
+        return using(held -> {
+            try (Stored stored = Stored.newest(held.database())) {
+                return held.view()
+                        .shard()
+                        .range()
+                        .map(range -> ShardSweep.read(stored, range))
+                        .map(sweep -> sweep.next().isEmpty()
+                                ? OptionalLong.of(held.state().size() - sweep.freedBytes())
+                                : OptionalLong.empty())
+                        .orElseGet(() -> OptionalLong.of(held.state().size()));
+            }
+        });
     }
 
     /** Of regions and spaces, in the newest state. */
@@ -155,17 +217,30 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public List<Bytes> apply(Entry entry) {
-        Applier.Applied applied =
-                generation.applier().apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious));
-        generation.publish();
+        Applier.Applied applied = generation.change(
+                applier -> applier.apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious)));
         report(listener -> listener.applied(applied.changes()));
         return applied.responses();
     }
 
     /** See {@link ContentImport}. */
     void load(Position position, List<WatchEvent> changes) {
-        generation.applier().load(position, changes);
-        generation.publish();
+        generation.update(applier -> applier.load(position, changes));
+    }
+
+    /** The whole state at one position, for {@link #installRows}. Applying continues meanwhile. */
+    public void exportRows(Consumer<byte[]> out) {
+        using(held -> {
+            StateRows.read(held.database(), out);
+            return held;
+        });
+    }
+
+    /** Replaces the state with one that was exported, possibly under another data key. */
+    public void installRows(Iterator<byte[]> rows) {
+        Path folder = folders.snapshots().resolve("rows");
+        StateRows.write(rows, folder, config, disk);
+        install(folder);
     }
 
     /** Exports all current client data. */
@@ -180,8 +255,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void skip(Position position) {
-        generation.applier().skip(position);
-        generation.publish();
+        generation.update(applier -> applier.skip(position));
     }
 
     @Override
@@ -209,8 +283,25 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
             Path folder = folders.snapshots().resolve(String.valueOf(snapshots.incrementAndGet()));
             held.database().checkpoint(folder);
             new ManifestChecksum(disk, folder).write();
-            return new Checkpoint(disk, folder, State.peek(folder).applied());
+            if (encryption().isEnabled()) {
+                disk.replace(
+                        folder.resolve(DATA_KEY),
+                        Bytes.utf8(encryption().keyId()).array());
+            }
+            return new Checkpoint(disk, folder, State.peek(folder, encryption()).applied());
         });
+    }
+
+    /** The ID of the key that encrypts the snapshot in a folder; empty for none. */
+    public static String dataKeyId(Path snapshot, Disk disk) {
+        return disk.find(snapshot.resolve(DATA_KEY))
+                .map(file -> Bytes.wrap(disk.read(file.real())).toUtf8())
+                .orElse("");
+    }
+
+    @Override
+    public Encryption encryption() {
+        return config.encryption();
     }
 
     @Override

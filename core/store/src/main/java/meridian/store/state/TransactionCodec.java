@@ -153,7 +153,7 @@ public final class TransactionCodec {
         return new Operation.Delete(readRange(reader), withPrevious);
     }
 
-    private static void writeQuery(ByteWriter writer, RangeQuery query) {
+    public static void writeQuery(ByteWriter writer, RangeQuery query) {
         int flags = (query.keysOnly() ? KEYS_ONLY : 0)
                 | (query.countOnly() ? COUNT_ONLY : 0)
                 | (query.serializable() ? SERIALIZABLE : 0);
@@ -167,7 +167,7 @@ public final class TransactionCodec {
                 .varint(query.maxCreate());
     }
 
-    private static RangeQuery readQuery(ByteReader reader) {
+    public static RangeQuery readQuery(ByteReader reader) {
         int flags = reader.u8();
         return new RangeQuery(
                 readRange(reader),
@@ -184,11 +184,11 @@ public final class TransactionCodec {
                 (flags & SERIALIZABLE) != 0);
     }
 
-    private static void writeRange(ByteWriter writer, KeyRange range) {
+    public static void writeRange(ByteWriter writer, KeyRange range) {
         writer.bytes(range.start()).bytes(range.end());
     }
 
-    private static KeyRange readRange(ByteReader reader) {
+    public static KeyRange readRange(ByteReader reader) {
         return new KeyRange(reader.bytes(), reader.bytes());
     }
 }

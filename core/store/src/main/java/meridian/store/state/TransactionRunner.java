@@ -1,10 +1,18 @@
 package meridian.store.state;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.Comparison;
@@ -28,24 +36,40 @@ final class TransactionRunner {
     private static final KeyValue ABSENT = new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0);
 
     private final WriteOverlay overlay;
+    private final MemoryBudget responses;
+    private final MemoryBudget deletions;
     private final long startRevision;
 
     /** Lengths of the values that the steps checked so far will have written when later steps read them. */
     private final Map<Bytes, Long> written = new HashMap<>();
 
     TransactionRunner(WriteOverlay overlay) {
+        this(overlay, overlay.responses(), overlay.deletions());
+    }
+
+    TransactionRunner(WriteOverlay overlay, MemoryBudget responses, MemoryBudget deletions) {
+        this.responses = responses;
+        this.deletions = deletions;
         this.overlay = overlay;
         this.startRevision = overlay.counters().revision();
     }
 
     /** The branches that comparisons chose. */
-    private record Path(boolean succeeded, List<Operation> steps, List<Path> nested) {}
+    private record Path(Transaction transaction, boolean succeeded, List<Operation> steps, List<Path> nested) {
+        Stream<Path> all() {
+            return Stream.concat(Stream.of(this), nested.stream().flatMap(Path::all));
+        }
+    }
+
+    private enum Truth {
+        NO_KEY,
+        HOLDS,
+        FAILS
+    }
 
     Reply<Store.TransactionResult> run(Transaction transaction, long term) {
-        Path path = choose(transaction);
-        Optional<StoreError> refusal = refusal(path);
-        overlay.responses().settle(refusal.isEmpty());
-        overlay.deletions().settle(refusal.isEmpty());
+        Path path = choose(transaction, each -> holds(each.comparisons()));
+        Optional<StoreError> refusal = reserve(path);
         if (refusal.isPresent()) {
             return new Reply.Refused<>(refusal.get());
         }
@@ -53,16 +77,85 @@ final class TransactionRunner {
         return new Reply.Done<>(result, new Reply.Header(overlay.counters().revision(), term));
     }
 
-    private Path choose(Transaction transaction) {
-        boolean succeeded = holds(transaction.comparisons());
-        List<Operation> steps = succeeded ? transaction.then() : transaction.otherwise();
+    private Optional<StoreError> reserve(Path path) {
+        Optional<StoreError> refusal = refusal(path);
+        responses.settle(refusal.isEmpty());
+        deletions.settle(refusal.isEmpty());
+        return refusal;
+    }
+
+    /** Evaluates the comparisons of a {@link Part}. */
+    Vote compare(Transaction part) {
+        Vote vote = Vote.combine(List.of());
+        int position = 0;
+        for (Transaction each : part.tree()) {
+            for (Comparison comparison : each.comparisons()) {
+                Truth truth = comparison.range().equals(Part.ELSEWHERE) ? Truth.NO_KEY : evaluate(comparison);
+                vote.found().set(position, truth != Truth.NO_KEY);
+                vote.failed().set(position++, truth == Truth.FAILS);
+            }
+        }
+        return vote;
+    }
+
+    /** As {@link #compare}, and checks every branch. */
+    Vote vote(Transaction part) {
+        part.forEachStep(step -> {
+            if (step instanceof Operation.Put put) {
+                written.merge(put.key(), (long) put.value().length(), Math::max);
+            }
+        });
+        SortedMap<Integer, StoreError> refusals = new TreeMap<>();
+        List<Transaction> tree = part.tree();
+        for (int i = 0; i < tree.size(); i++) {
+            for (boolean succeeded : List.of(true, false)) {
+                int branch = Vote.branch(i, succeeded);
+                List<Operation> own = tree.get(i).branch(succeeded).stream()
+                        .filter(step -> !(step instanceof Operation.Nested))
+                        .toList();
+                reserve(new Path(tree.get(i), succeeded, own, List.of()))
+                        .ifPresent(error -> refusals.put(branch, error));
+            }
+        }
+        Vote compared = compare(part);
+        return new Vote(compared.found(), compared.failed(), refusals, responses.taken());
+    }
+
+    /** Why these branches cannot be taken, here or in another group. */
+    Optional<StoreError> refusal(Transaction part, BitSet succeeded, Map<Integer, StoreError> elsewhere) {
+        ToIntFunction<Transaction> position = positions(part);
+        Path path = choose(part, each -> succeeded.get(position.applyAsInt(each)));
+        return path.all()
+                .flatMap(each -> Stream.ofNullable(
+                        elsewhere.get(Vote.branch(position.applyAsInt(each.transaction), each.succeeded))))
+                .findFirst()
+                .or(() -> reserve(path));
+    }
+
+    /** Executes these branches without any check. */
+    Store.TransactionResult perform(Transaction part, BitSet succeeded) {
+        ToIntFunction<Transaction> position = positions(part);
+        Path path = choose(part, each -> succeeded.get(position.applyAsInt(each)));
+        return new Store.TransactionResult(path.succeeded, perform(path));
+    }
+
+    /** By identity: parts of different nested transactions may be equal. */
+    private static ToIntFunction<Transaction> positions(Transaction part) {
+        IdentityHashMap<Transaction, Integer> positions = new IdentityHashMap<>(2);
+        part.tree().forEach(each -> positions.put(each, positions.size()));
+        return each -> Objects.requireNonNull(positions.get(each));
+    }
+
+    private static Path choose(Transaction transaction, Predicate<Transaction> succeeds) {
+        boolean succeeded = succeeds.test(transaction);
+        List<Operation> steps = transaction.branch(succeeded);
         List<Path> nested = new ArrayList<>(0);
         for (Operation step : steps) {
             if (step instanceof Operation.Nested(Transaction inner)) {
-                nested.add(choose(inner));
+                nested.add(choose(inner, succeeds));
             }
         }
-        return new Path(succeeded, steps, nested);
+        return new Path(transaction, succeeded, steps, nested);
     }
 
     private boolean holds(List<Comparison> comparisons) {
@@ -75,20 +168,23 @@ final class TransactionRunner {
     }
 
     private boolean holds(Comparison comparison) {
+        Truth truth = evaluate(comparison);
+        return truth == Truth.NO_KEY ? holdsForNothing(comparison) : truth == Truth.HOLDS;
+    }
+
+    private Truth evaluate(Comparison comparison) {
         if (comparison.range().isSingle()) {
-            Optional<Version> found = overlay.get(comparison.range().start());
-            return found.isPresent() ? holds(comparison, found.get()) : holdsForNothing(comparison);
+            return overlay.get(comparison.range().start())
+                    .map(found -> holds(comparison, found) ? Truth.HOLDS : Truth.FAILS)
+                    .orElse(Truth.NO_KEY);
         }
-        boolean any = false;
+        Truth truth = Truth.NO_KEY;
         try (KeyCursor cursor = overlay.cursor(comparison.range())) {
-            while (cursor.next()) {
-                any = true;
-                if (!holds(comparison, cursor.version())) {
-                    return false;
-                }
+            while (truth != Truth.FAILS && cursor.next()) {
+                truth = holds(comparison, cursor.version()) ? Truth.HOLDS : Truth.FAILS;
             }
         }
-        return any || holdsForNothing(comparison);
+        return truth;
     }
 
     private boolean holds(Comparison comparison, Version version) {
@@ -141,8 +237,8 @@ final class TransactionRunner {
         if (put.lease() != 0 && overlay.leases().get(put.lease()).isEmpty()) {
             return Optional.of(new StoreError.LeaseNotFound(put.lease()));
         }
-        written.put(put.key(), (long) put.value().length());
-        return put.withPrevious() ? overlay.responses().want(bytes(overlay.get(put.key()))) : Optional.empty();
+        written.merge(put.key(), (long) put.value().length(), Math::max);
+        return put.withPrevious() ? responses.want(bytes(overlay.get(put.key()))) : Optional.empty();
     }
 
     private static long bytes(Optional<Version> version) {
@@ -162,17 +258,17 @@ final class TransactionRunner {
 
     private Optional<StoreError> sizeRefusal(RangeQuery query) {
         if (query.range().isSingle()) {
-            return overlay.responses().want(query.keysOnly() ? 0 : bytes(single(query)) + written(query));
+            return responses.want(query.keysOnly() ? 0 : bytes(single(query)) + written(query));
         }
-        long max = overlay.responses().max();
+        long max = responses.max();
         return size(query)
-                .map(stored -> overlay.responses().want(stored + written(query)))
+                .map(stored -> responses.want(stored + written(query)))
                 .orElseGet(() -> Optional.of(new StoreError.TooLarge(max + 1, max)));
     }
 
     /** A dry run for the size only, because a refusal after the first step would come too late. */
     private Optional<Long> size(RangeQuery query) {
-        return read(query, overlay.responses().max()).map(RangeReader::size);
+        return read(query, responses.max()).map(RangeReader::size);
     }
 
     private long written(RangeQuery query) {
@@ -189,15 +285,15 @@ final class TransactionRunner {
     private Optional<StoreError> refusal(Operation.Delete delete) {
         if (delete.range().isSingle()) {
             return delete.withPrevious()
-                    ? overlay.responses().want(bytes(overlay.get(delete.range().start())))
+                    ? responses.want(bytes(overlay.get(delete.range().start())))
                     : Optional.empty();
         }
         try (KeyCursor cursor = overlay.cursor(delete.range())) {
             while (cursor.next()) {
                 long bytes = cursor.version().bytes();
-                Optional<StoreError> refusal = overlay.deletions()
+                Optional<StoreError> refusal = deletions
                         .want(bytes + DELETED_KEY_OVERHEAD_BYTES)
-                        .or(() -> delete.withPrevious() ? overlay.responses().want(bytes) : Optional.empty());
+                        .or(() -> delete.withPrevious() ? responses.want(bytes) : Optional.empty());
                 if (refusal.isPresent()) {
                     return refusal;
                 }

@@ -41,15 +41,17 @@ public final class View implements AutoCloseable {
     private final Stored stored;
     private final State state;
     private final Access access;
+    private final ShardState shard;
     private final AtomicInteger readers = new AtomicInteger(1);
 
     /** Snapshots the current state; the caller holds the first reference. */
-    View(Database database, State state, Access access) {
+    View(Database database, State state, Access access, ShardState shard) {
         Invariant.check(database.hold(), "a view of a database that is closed");
         this.database = database;
         this.stored = Stored.frozen(database);
         this.state = state;
         this.access = access;
+        this.shard = shard;
     }
 
     /** Adds a reference, to be released by another close. False if the view is already fully closed. */
@@ -63,6 +65,15 @@ public final class View implements AutoCloseable {
 
     public long revision() {
         return state.revision();
+    }
+
+    public ShardState shard() {
+        return shard;
+    }
+
+    /** See {@link ShardState#closed}. */
+    public long closed(KeyRange keys) {
+        return shard.closed(keys, revision());
     }
 
     /** The term of the last entry applied. */
@@ -144,9 +155,15 @@ public final class View implements AutoCloseable {
                 .run(transaction, term());
     }
 
-    public List<KeyValue> scan(KeyRange range, int limit) {
+    /** See {@link MedianKey}. */
+    public Optional<Bytes> median() {
+        return MedianKey.of(stored, shard.range().orElseThrow());
+    }
+
+    /** @param revision 0 for the newest */
+    public List<KeyValue> scan(KeyRange range, int limit, long revision) {
         List<KeyValue> found = new ArrayList<>();
-        try (KeyCursor cursor = stored.latest(range)) {
+        try (KeyCursor cursor = revision == 0 ? stored.latest(range) : stored.past(range, revision)) {
             while (found.size() < limit && cursor.next()) {
                 found.add(stored.whole(cursor.version()));
             }
@@ -170,7 +187,7 @@ public final class View implements AutoCloseable {
     }
 
     /** Why the revision cannot be read, if it cannot. */
-    private Optional<StoreError> refusal(long requested) {
+    public Optional<StoreError> refusal(long requested) {
         if (requested > revision()) {
             return Optional.of(new StoreError.FutureRevision(requested, revision()));
         }
@@ -185,7 +202,7 @@ public final class View implements AutoCloseable {
     }
 
     public KeyBrowser.Listing list(KeyBrowser.ListQuery sample) {
-        return new KeyListing(stored).list(sample);
+        return new KeyListing(stored).list(sample, shard.range().orElse(KeyRange.ALL));
     }
 
     /** @param limit of versions, the newest first */
@@ -230,8 +247,11 @@ public final class View implements AutoCloseable {
             return new Reply.Refused<>(new StoreError.Compacted(state.compacted()));
         }
         List<WatchEvent> events = new ArrayList<>();
-        long polled = revision();
-        try (Scan scan = stored.scan(ColumnFamily.CHANGES, Rows.changeKey(fromRevision, 0), new byte[0])) {
+        long polled = closed(range);
+        try (Scan scan = stored.scan(
+                ColumnFamily.CHANGES,
+                Rows.changeKey(Math.min(fromRevision, polled + 1), 0),
+                Rows.changeKey(polled + 1, 0))) {
             long bytes = 0;
             long revision = fromRevision;
             for (int count = 0; scan.isValid(); scan.next(), count++) {
@@ -268,7 +288,9 @@ public final class View implements AutoCloseable {
     }
 
     private WatchEvent event(Rows.Change change, boolean withPrevious) {
-        Optional<KeyValue> previous = withPrevious && change.hasPrevious()
+        // As in etcd, a shard has no previous value for a change at its compacted revision.
+        boolean kept = shard.range().isEmpty() || change.keyValue().modRevision() > state.compacted();
+        Optional<KeyValue> previous = withPrevious && kept && change.hasPrevious()
                 ? Optional.of(stored.change(change.previousRevision(), change.previousSequence())
                         .keyValue())
                 : Optional.empty();

@@ -76,6 +76,21 @@ final class WriteOverlay implements Values {
         sequence = 0;
     }
 
+    /** Subsequent changes use exactly this revision. It may be past, and other transactions may have used it too. */
+    void beginAt(long revision) {
+        writing = revision;
+        sequence = 0;
+        if (revision <= counters.revision()) {
+            while (stored.row(ColumnFamily.CHANGES, Rows.changeKey(revision, sequence))
+                    .isPresent()) {
+                sequence++;
+            }
+            sequence += (int) events.stream()
+                    .filter(event -> event.revision() == revision)
+                    .count();
+        }
+    }
+
     /** The revision at which the next change happens. */
     long writing() {
         return writing;

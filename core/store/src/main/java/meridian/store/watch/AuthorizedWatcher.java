@@ -52,6 +52,16 @@ public final class AuthorizedWatcher implements Watcher {
     }
 
     @Override
+    public void sync() {
+        watcher.sync();
+    }
+
+    @Override
+    public boolean isSyncing() {
+        return watcher.isSyncing();
+    }
+
+    @Override
     public void close() {
         watcher.close();
     }

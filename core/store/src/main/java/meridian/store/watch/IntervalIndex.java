@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Interval tree that finds the key ranges containing a key: an AVL tree sorted by start, then end, in which every node
  * stores the greatest end in its subtree (Cormen et al., "Introduction to Algorithms"). Not thread-safe.
  */
-final class IntervalIndex<V> {
+public final class IntervalIndex<V> {
     private @Nullable Node<V> root;
     private int size;
 
@@ -35,7 +35,7 @@ final class IntervalIndex<V> {
         return null;
     }
 
-    V computeIfAbsent(KeyRange range, Supplier<V> fresh) {
+    public V computeIfAbsent(KeyRange range, Supplier<V> fresh) {
         V found = get(range);
         if (found != null) {
             return found;
@@ -46,7 +46,7 @@ final class IntervalIndex<V> {
         return value;
     }
 
-    void remove(KeyRange range) {
+    public void remove(KeyRange range) {
         if (get(range) != null) {
             root = remove(root, range);
             size--;
@@ -54,11 +54,11 @@ final class IntervalIndex<V> {
     }
 
     /** Passes the values of all ranges that contain the key to the action. */
-    void forEachContaining(Bytes key, Consumer<V> action) {
+    public void forEachContaining(Bytes key, Consumer<V> action) {
         visit(root, key, action);
     }
 
-    void forEach(Consumer<V> action) {
+    public void forEach(Consumer<V> action) {
         visitAll(root, action);
     }
 

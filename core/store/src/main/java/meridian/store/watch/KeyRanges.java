@@ -1,5 +1,6 @@
 package meridian.store.watch;
 
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -45,6 +46,29 @@ public final class KeyRanges {
     public boolean contains(Bytes key) {
         Map.Entry<Bytes, Bytes> range = ends.floorEntry(key);
         return range != null && new KeyRange(range.getKey(), range.getValue()).contains(key);
+    }
+
+    public List<KeyRange> toList() {
+        return ends.entrySet().stream()
+                .map(each -> new KeyRange(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    public boolean overlaps(KeyRange range) {
+        Bytes next = ends.higherKey(range.start());
+        return !range.isEmpty() && (contains(range.start()) || (next != null && range.contains(next)));
+    }
+
+    public boolean overlaps(KeyRanges others) {
+        if (others.size() < size()) {
+            return others.overlaps(this);
+        }
+        for (Map.Entry<Bytes, Bytes> range : ends.entrySet()) {
+            if (others.overlaps(new KeyRange(range.getKey(), range.getValue()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Iterates over the smaller of the two sets. */

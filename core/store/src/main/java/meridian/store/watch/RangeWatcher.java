@@ -43,6 +43,7 @@ final class RangeWatcher implements Watcher {
     private final SegmentQueue queue;
     private long position;
     private long missed;
+    private long syncRevision;
     private boolean joined;
     private boolean hungry = true;
     private boolean closed;
@@ -99,6 +100,19 @@ final class RangeWatcher implements Watcher {
     @Override
     public synchronized boolean isReadyInMemory() {
         return isOver() || isLive();
+    }
+
+    @Override
+    public void sync() {
+        long revision = hub.sync(this);
+        synchronized (this) {
+            syncRevision = revision;
+        }
+    }
+
+    @Override
+    public synchronized boolean isSyncing() {
+        return position < syncRevision && !isOver() && !hub.isClosed();
     }
 
     @Override

@@ -54,6 +54,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private final Object lock = new Object();
     private final SegmentQueue backlog;
     private final Deque<Runnable> messages = new ArrayDeque<>();
+    private final Deque<Sync> syncs = new ArrayDeque<>();
     private long backlogMissed;
     private long offered;
     private int watchers;
@@ -64,6 +65,8 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     // Confined to the hub's thread.
     private final IntervalIndex<Map<EventFilter, WatcherGroup>> index = new IntervalIndex<>();
     private volatile long dispatched;
+
+    private record Sync(long revision, RangeWatcher watcher) {}
 
     public WatchHub(History history, Threads threads, StoreConfig.Watches config) {
         this.history = history;
@@ -137,6 +140,17 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         post(watcher::signal);
     }
 
+    /** Returns the newest applied revision. The watcher is signaled once that is dispatched, unless the hub is idle. */
+    long sync(RangeWatcher watcher) {
+        synchronized (lock) {
+            long revision = Math.max(offered, backlogMissed);
+            if (running) {
+                syncs.add(new Sync(revision, watcher));
+            }
+            return revision;
+        }
+    }
+
     @Override
     public boolean wantsPrevious() {
         synchronized (lock) {
@@ -165,8 +179,10 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     public void replaced() {
         long revision = history.revision();
         synchronized (lock) {
-            dropBacklog(revision);
-            wake();
+            if (watchers > 0) {
+                dropBacklog(revision);
+                wake();
+            }
         }
     }
 
@@ -228,6 +244,9 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
             Runnable message = messages.poll();
             if (message != null) {
                 return message;
+            }
+            if (!syncs.isEmpty() && syncs.element().revision <= dispatched) {
+                return syncs.remove().watcher::signal;
             }
             if (backlogMissed > dispatched && !closed) {
                 return this::catchUp;

@@ -1,28 +1,23 @@
 package meridian.store.simulation;
 
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import meridian.base.Bytes;
-import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.base.Urgency;
 import meridian.raft.Command;
-import meridian.raft.Member;
 import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 
 /** A replicator with a deliberate bug that the simulation must find: it tests the test. */
-final class FaultyReplicator implements Replicator {
+final class FaultyReplicator extends ForwardingReplicator {
     /** Far from all numbers that a store assigns. */
     private static final long OTHER_NUMBERS = 1L << 40;
 
-    private final Replicator actual;
     private final Mistake mistake;
 
     FaultyReplicator(Replicator actual, Mistake mistake) {
-        this.actual = actual;
+        super(actual);
         this.mistake = mistake;
     }
 
@@ -62,40 +57,5 @@ final class FaultyReplicator implements Replicator {
                         && actual.status().role() == Role.LEADER
                 ? CompletableFuture.completedFuture(actual.status().applied())
                 : actual.readBarrier();
-    }
-
-    @Override
-    public CompletableFuture<Bytes> callLeader(Bytes question) {
-        return actual.callLeader(question);
-    }
-
-    @Override
-    public void respond(Responder answerer) {
-        actual.respond(answerer);
-    }
-
-    @Override
-    public Status status() {
-        return actual.status();
-    }
-
-    @Override
-    public CompletableFuture<Integer> commonFeatureLevel() {
-        return actual.commonFeatureLevel();
-    }
-
-    @Override
-    public CompletableFuture<Outcome<List<Member>>> change(MemberChange change) {
-        return actual.change(change);
-    }
-
-    @Override
-    public CompletableFuture<Outcome<NodeId>> transferLeadership(NodeId target) {
-        return actual.transferLeadership(target);
-    }
-
-    @Override
-    public void close() {
-        actual.close();
     }
 }

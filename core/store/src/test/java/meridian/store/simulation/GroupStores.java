@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
 import meridian.raft.Member;
+import meridian.raft.Replicator;
 import meridian.store.GroupControl;
 import meridian.store.ReplicatedStore;
 import meridian.store.SimulatedThreads;
@@ -22,13 +24,29 @@ import meridian.testkit.Simulation;
 public final class GroupStores implements AutoCloseable {
     private final Simulation simulation;
     private final SimulatedGroup group;
+    private final StoreHost host;
+    private final StoreConfig config;
+    private final UnaryOperator<Replicator> mistake;
     private final Map<NodeId, Life> running = new TreeMap<>();
 
     private record Life(ReplicatedStore store, SimulatedThreads threads, SimulatedReplicator replicator) {}
 
-    public GroupStores(Simulation simulation, Path folder, List<Member> members) {
+    public GroupStores(
+            Simulation simulation,
+            Path folder,
+            List<Member> members,
+            StoreConfig config,
+            UnaryOperator<Replicator> mistake) {
         this.simulation = simulation;
-        this.group = new SimulatedGroup(simulation, new StoreHost(folder, (_, _) -> {}), members);
+        this.config = config;
+        this.mistake = mistake;
+        this.host = new StoreHost(folder, (_, _) -> {});
+        this.group = new SimulatedGroup(simulation, host, members);
+    }
+
+    /** Gives an initial member of a shard its first state. */
+    public void found(NodeId node, StoreMachine.Seed seed) {
+        group.beginAfter(host.found(node, seed));
     }
 
     public SimulatedGroup group() {
@@ -47,8 +65,8 @@ public final class GroupStores implements AutoCloseable {
             SimulatedThreads threads = new SimulatedThreads(simulation);
             ReplicatedStore store = TestStores.start(
                     (StoreMachine) replicator.machine(),
-                    replicator,
-                    StoreConfig.DEFAULT,
+                    mistake.apply(replicator),
+                    config,
                     AccessConfig.DEFAULT,
                     group.clock(node),
                     simulation.ticker(),

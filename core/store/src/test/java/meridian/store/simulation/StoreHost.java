@@ -7,6 +7,7 @@ import java.util.function.BiConsumer;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.base.NodeId;
+import meridian.raft.Position;
 import meridian.raft.StateMachine;
 import meridian.store.CrashCopy;
 import meridian.store.rocks.StorageConfig;
@@ -33,6 +34,12 @@ final class StoreHost implements Host {
         StoreMachine machine = StoreMachine.open(folder(node), CONFIG, disk);
         opened.accept(node, machine);
         return machine;
+    }
+
+    Position found(NodeId node, StoreMachine.Seed seed) {
+        try (StoreMachine machine = StoreMachine.found(folder(node), CONFIG, disk, seed)) {
+            return machine.applied();
+        }
     }
 
     @Override

@@ -83,6 +83,22 @@ class WatchHubTest {
     }
 
     @Test
+    void a_sync_lasts_until_the_watcher_has_passed_all_earlier_writes() {
+        Watcher watcher = watch("a");
+        settle();
+        write("b");
+
+        watcher.sync();
+        watcher.poll(PLENTY);
+        assertThat(watcher.isSyncing()).isTrue();
+        settle();
+
+        assertThat(called).containsExactly(watcher);
+        assertThat(watcher.poll(PLENTY).revision()).isEqualTo(2);
+        assertThat(watcher.isSyncing()).isFalse();
+    }
+
+    @Test
     void a_start_in_the_past_is_served_from_the_history_first() {
         write("a");
         write("b");

@@ -12,16 +12,13 @@ import meridian.etcd.Unary;
 import meridian.protocol.OperationReport;
 import meridian.protocol.OperationsGrpc;
 
-/** Status, backups and upgrades. */
+/** Status, upgrades and the components' operations. */
 public record OperationsService(Operations operations) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return ServerServiceDefinition.builder(OperationsGrpc.SERVICE_NAME)
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getInspectMethod(),
                         new Unary<>((context, _) -> runForUser(context, Operations.INSPECT, "{}"), interceptor)))
-                .addMethod(ServedMethod.of(
-                        OperationsGrpc.getBackUpMethod(),
-                        Unary.forAdmins((context, _) -> run(context, Operations.BACK_UP, "{}"), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getFinishUpgradeMethod(),
                         Unary.forAdmins((context, _) -> run(context, Operations.FINISH_UPGRADE, "{}"), interceptor)))

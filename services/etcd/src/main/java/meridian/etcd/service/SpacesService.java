@@ -37,7 +37,19 @@ public record SpacesService(Spaces spaces) {
                 .addMethod(ServedMethod.of(
                         SpacesGrpc.getSetHomeMethod(),
                         Unary.forAdmins(
-                                (_, request) -> changed(spaces.setHome(request.getName(), request.getHome())),
+                                (_, request) -> changed(
+                                        request.getKey().isEmpty()
+                                                ? spaces.setHome(request.getName(), request.getHome())
+                                                : spaces.setHome(
+                                                        request.getName(),
+                                                        ByteStrings.toBytes(request.getKey()),
+                                                        request.getHome())),
+                                interceptor)))
+                .addMethod(ServedMethod.of(
+                        SpacesGrpc.getSplitShardMethod(),
+                        Unary.forAdmins(
+                                (_, request) ->
+                                        changed(spaces.split(request.getName(), ByteStrings.toBytes(request.getKey()))),
                                 interceptor)))
                 .addMethod(ServedMethod.of(
                         SpacesGrpc.getSurveyMethod(), new Unary<>((context, _) -> survey(context), interceptor)))
@@ -47,7 +59,7 @@ public record SpacesService(Spaces spaces) {
     private CompletableFuture<SurveyResponse> survey(CallContext context) {
         // Throws for an unauthenticated client.
         context.store().group();
-        return spaces.survey();
+        return spaces.survey(context.caller());
     }
 
     private static CompletableFuture<SpaceChanged> changed(CompletableFuture<Reply<Boolean>> change) {

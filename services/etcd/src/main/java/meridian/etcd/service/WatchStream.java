@@ -21,6 +21,7 @@ import meridian.etcd.CallContext;
 import meridian.etcd.CallOutcome;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.RequestListener;
+import meridian.store.NotSupported;
 import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.WatchQuery;
@@ -59,6 +60,10 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     // From here on: only for turns.
     private final Queue<Watch> onDisk = new ArrayDeque<>();
     private final Map<Long, Watch> watches = new HashMap<>();
+
+    /** Waits for its revision. Later requests wait too, since clients match responses to them by order. */
+    private @Nullable Watch creating;
+
     private boolean begun;
     private Optional<Future<?>> progressTimer = Optional.empty();
     private boolean progressRequested;
@@ -163,7 +168,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     }
 
     private void handleRequests() {
-        while (call.isReady()) {
+        while (finishCreating() && call.isReady()) {
             WatchRequest request = requests.poll();
             if (request == null) {
                 return;
@@ -194,7 +199,11 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         } else if (watches.size() >= service.limits().watchesPerStream()) {
             call.sendMessage(replies.refused("etcdserver: too many requests"));
         } else {
-            begin(id == 0 ? freeId() : id, request, WatchRequests.query(range, request));
+            try {
+                begin(id == 0 ? freeId() : id, request, WatchRequests.query(range, request));
+            } catch (NotSupported e) {
+                call.sendMessage(replies.refused("meridian: " + e.getMessage()));
+            }
         }
     }
 
@@ -227,8 +236,17 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
                 turns.signal();
             }));
         }
-        call.sendMessage(replies.created(watch));
-        wake(watch);
+        creating = watch;
+    }
+
+    private boolean finishCreating() {
+        Watch watch = creating;
+        if (watch != null && !watch.watcher.isSyncing()) {
+            creating = null;
+            call.sendMessage(replies.created(watch));
+            wake(watch);
+        }
+        return creating == null;
     }
 
     private void cancel(long id) {
@@ -268,6 +286,11 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         if (watches.get(watch.id) != watch) {
             return;
         }
+        if (watch == creating) {
+            // It may have become ready while it was queued.
+            turns.signal();
+            return;
+        }
         Watcher.Batch batch = watch.watcher.poll(service.limits().watchBatchBytes());
         watch.seen = batch.revision();
         if (!batch.events().isEmpty()) {
@@ -294,7 +317,10 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
 
     /** Polls every watch again, so that the response reports the stream's current progress. */
     private void requestProgress() {
-        progressRequested = true;
+        if (!progressRequested) {
+            progressRequested = true;
+            watches.values().forEach(watch -> watch.watcher.sync());
+        }
         watches.values().forEach(this::wake);
     }
 
@@ -303,7 +329,11 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
             progressDue = false;
             watches.values().forEach(this::noteQuiet);
         }
-        if (progressRequested && ready.isEmpty() && onDisk.isEmpty() && call.isReady()) {
+        if (progressRequested
+                && watches.values().stream().noneMatch(watch -> watch.watcher.isSyncing())
+                && ready.isEmpty()
+                && onDisk.isEmpty()
+                && call.isReady()) {
             progressRequested = false;
             long revision = leastSeen();
             if (watches.isEmpty()) {

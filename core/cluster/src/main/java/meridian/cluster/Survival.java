@@ -1,10 +1,10 @@
-package meridian.spaces;
+package meridian.cluster;
 
 import java.util.Arrays;
 import java.util.Locale;
 
-/** A space's survival goal. */
-enum Survival {
+/** The survival goal of a space or a database. */
+public enum Survival {
     /** One voter. */
     NONE,
     /** Three voters, as far apart as can be; fewer only until there are three nodes. For internal and restored spaces. */
@@ -14,14 +14,14 @@ enum Survival {
     /** Voters in three regions. */
     REGION;
 
-    static Survival parse(String word) {
+    public static Survival parse(String word) {
         return Arrays.stream(values())
                 .filter(each -> each.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("a space survives region, zone or none"));
     }
 
-    String word() {
+    public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

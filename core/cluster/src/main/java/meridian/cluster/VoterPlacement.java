@@ -1,4 +1,4 @@
-package meridian.spaces;
+package meridian.cluster;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -6,15 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import meridian.cluster.Placement;
-import meridian.cluster.Site;
 
-/** Which nodes vote in a space's group. All others are learners. */
-record VoterPlacement(String home, Survival survival) {
-    static final int DOMAINS = 3;
+/**
+ * Which nodes vote in a group.
+ *
+ * @param copies the number of voters; 0 for as many as suit the nodes
+ */
+public record VoterPlacement(String home, Survival survival, int copies) {
+    public static final int DOMAINS = 3;
+
+    public VoterPlacement(String home, Survival survival) {
+        this(home, survival, 0);
+    }
 
     /** Describes the missing nodes; empty if the space can be placed as requested. */
-    Optional<String> lack(List<Site> sites) {
+    public Optional<String> lack(List<Site> sites) {
         List<String> regions =
                 sites.stream().map(Site::region).distinct().sorted().toList();
         if (!regions.contains(home)) {
@@ -30,6 +36,10 @@ record VoterPlacement(String home, Survival survival) {
                     + String.join(" and ", regions) + ": add one node in "
                     + (regions.size() == 1 ? "each of two more regions" : "a third region"));
         }
+        if (copies > DOMAINS && voters(sites).size() < copies) {
+            return Optional.of(copies + " copies require as many nodes, at most two of them in one "
+                    + (survival == Survival.ZONE ? "zone of " + home : "of three regions"));
+        }
         return Optional.empty();
     }
 
@@ -38,12 +48,11 @@ record VoterPlacement(String home, Survival survival) {
      *
      * @param sites in order of preference
      */
-    List<Site> voters(List<Site> sites) {
+    public List<Site> voters(List<Site> sites) {
         List<Site> chosen =
                 switch (survival) {
                     case NONE -> in(home, sites).stream().limit(1).toList();
-                    case ZONE ->
-                        onePerZone(in(home, sites)).stream().limit(DOMAINS).toList();
+                    case ZONE -> overZones(in(home, sites));
                     case NODE ->
                         Placement.spread(in(home, sites).stream().limit(1).toList(), sites, DOMAINS);
                     case REGION -> overRegions(sites);
@@ -52,15 +61,15 @@ record VoterPlacement(String home, Survival survival) {
     }
 
     /** Whether a result of {@link #voters} meets the survival goal. */
-    boolean isMetBy(List<Site> voters) {
+    public boolean isMetBy(List<Site> voters) {
         return switch (survival) {
             case NONE, ZONE -> lack(voters).isEmpty();
-            case NODE, REGION -> voters.size() >= DOMAINS;
+            case NODE, REGION -> voters.size() >= Math.max(DOMAINS, copies);
         };
     }
 
     /** Whether the site can be an acceptor alongside these. */
-    boolean fits(Site site, List<Site> others) {
+    public boolean fits(Site site, List<Site> others) {
         if (survival == Survival.NODE) {
             return !others.contains(site);
         }
@@ -69,6 +78,16 @@ record VoterPlacement(String home, Survival survival) {
                 : site.region().equals(home)
                         && others.stream()
                                 .noneMatch(each -> each.failureDomain().equals(site.failureDomain()));
+    }
+
+    private List<Site> overZones(List<Site> sites) {
+        List<Site> firsts = onePerZone(sites);
+        List<Site> seconds = onePerZone(sites.stream()
+                .filter(site -> copies > DOMAINS && !firsts.contains(site))
+                .toList());
+        return Stream.concat(firsts.stream(), seconds.stream())
+                .limit(Math.max(DOMAINS, copies))
+                .toList();
     }
 
     /** 2 + 2 + 1, so that the leader stays at home when a node fails; else 1 + 1 + 1. No region has half of the votes. */
@@ -85,7 +104,7 @@ record VoterPlacement(String home, Survival survival) {
                 .limit(2)
                 .toList();
         List<Site> voters = new ArrayList<>(regions.stream().map(List::getFirst).toList());
-        if (regions.size() == DOMAINS && seconds.size() == 2) {
+        if (regions.size() == DOMAINS && seconds.size() == 2 && copies != DOMAINS) {
             voters.addAll(seconds);
         }
         return voters;

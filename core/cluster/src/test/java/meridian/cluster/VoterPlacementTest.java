@@ -1,15 +1,38 @@
-package meridian.spaces;
+package meridian.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.base.NodeId;
-import meridian.cluster.Site;
 import org.junit.jupiter.api.Test;
 
 class VoterPlacementTest {
+    @Test
+    void five_copies_have_at_most_two_in_one_zone_or_region() {
+        List<String> places = List.of("a", "a", "a", "b", "b", "c");
+        List<Site> zones = IntStream.range(0, 6)
+                .mapToObj(i -> new Site(new NodeId("n" + i), "a", places.get(i)))
+                .toList();
+        List<Site> regions = zones.stream()
+                .map(site -> new Site(site.node(), site.zone(), Site.NO_ZONE))
+                .toList();
+
+        assertThat(new VoterPlacement("a", Survival.ZONE, 5).voters(zones))
+                .extracting(Site::zone)
+                .containsExactlyInAnyOrder("a", "a", "b", "b", "c");
+        assertThat(new VoterPlacement("a", Survival.REGION, 5).voters(regions)).hasSize(5);
+        assertThat(new VoterPlacement("a", Survival.REGION, 3).voters(regions))
+                .extracting(Site::region)
+                .containsExactly("a", "b", "c");
+        assertThat(new VoterPlacement("a", Survival.ZONE, 5).lack(zones.subList(2, 6)))
+                .get()
+                .asString()
+                .contains("5 copies require");
+    }
+
     private static final VoterPlacement REGION = new VoterPlacement("eu", Survival.REGION);
     private static final VoterPlacement ZONE = new VoterPlacement("eu", Survival.ZONE);
 

@@ -1,0 +1,70 @@
+import { Meter } from "../pieces/chart";
+import { Command, Mark, Section } from "../pieces/pieces";
+import { type Column, Table } from "../pieces/table";
+import { bytes, count, several } from "../text";
+
+export interface Shard {
+  number: number;
+  range: string;
+  /** Negative while it is unknown. */
+  bytes: number;
+  requestsPerSecond: number;
+  home: string;
+  leader: string;
+  voters: string[];
+  ready: string[];
+  wanted: string[];
+  /** What is wrong or under way. */
+  activity: string;
+}
+
+function Replicas({ shard }: { shard: Shard }) {
+  const tone = (node: string) => (!shard.ready.includes(node) ? "is-bad" : node === shard.leader ? undefined : "dim");
+  return (
+    <>
+      {shard.voters.map((node) => (
+        <span key={node} class={tone(node)}>
+          {node === shard.leader ? <b>{node}</b> : node}{" "}
+        </span>
+      ))}
+    </>
+  );
+}
+
+export function Shards({ name, shards }: { name: string; shards: Shard[] }) {
+  const largest = Math.max(1, ...shards.map((shard) => shard.bytes));
+  const busiest = Math.max(1, ...shards.map((shard) => shard.requestsPerSecond));
+  const columns: Column<Shard>[] = [
+    {
+      title: "Keys",
+      class: "name",
+      cell: (shard) => (
+        <>
+          <Mark state={!shard.leader ? "bad" : shard.voters.every((node) => shard.ready.includes(node)) ? "well" : "look"} />
+          {shard.range}
+        </>
+      ),
+    },
+    { title: "Shard", class: "n wide", cell: (shard) => shard.number },
+    {
+      title: "Size",
+      by: (shard) => shard.bytes,
+      cell: (shard) => shard.bytes >= 0 && <Meter share={shard.bytes / largest} text={bytes(shard.bytes)} />,
+    },
+    {
+      title: "Requests/s",
+      class: "mid",
+      by: (shard) => shard.requestsPerSecond,
+      cell: (shard) => <Meter share={shard.requestsPerSecond / busiest} text={count(shard.requestsPerSecond)} />,
+    },
+    { title: "Home", class: "wide", cell: (shard) => shard.home },
+    { title: "Replicas", cell: (shard) => <Replicas shard={shard} /> },
+    { title: "State", class: "mid", cell: (shard) => shard.activity || <span class="dim">ready</span> },
+  ];
+  return (
+    <Section title={`Space ${name}`} about={`${several(shards.length, "shard")}; leaders in bold`}>
+      <Table name={`Shards of ${name}`} columns={columns} rows={shards} id={(shard) => String(shard.number)} />
+      <Command text={`meridian space show ${name}`} />
+    </Section>
+  );
+}

@@ -1,0 +1,29 @@
+package meridian.spaces;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import meridian.base.Ticker;
+import meridian.store.shard.GroupAdmin;
+import meridian.store.shard.Router;
+
+/**
+ * What the groups of one node share.
+ *
+ * @param executor for work that may block, as calls of Ratis do
+ */
+record GroupContext(
+        SystemGroup first, SpacesConfig config, Census census, Router router, Executor executor, Ticker ticker) {
+    CatalogueChanges changes() {
+        return new CatalogueChanges(first, config);
+    }
+
+    GroupAdmin admin() {
+        return new GroupAdmin(router);
+    }
+
+    /** Continues off the event loop that delivers the response. */
+    <T> CompletableFuture<?> then(CompletableFuture<T> request, Function<T, CompletableFuture<?>> next) {
+        return request.thenComposeAsync(response -> next.apply(response).thenApply(_ -> true), executor);
+    }
+}

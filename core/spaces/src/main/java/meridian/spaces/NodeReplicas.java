@@ -1,0 +1,51 @@
+package meridian.spaces;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import meridian.component.NodeContext;
+import meridian.store.state.StoreMachine;
+
+/** The replicas in this node's data folder. */
+record NodeReplicas(GroupContext context, NodeContext node) implements Replicas {
+    @Override
+    public boolean hasData(Space space, Group group) {
+        return SpaceFolder.hasData(space, group, context.first(), node);
+    }
+
+    @Override
+    public boolean founds(Group group) {
+        return SpaceFolder.founds(group, context.first(), node.ports().disk());
+    }
+
+    /** On a platform thread: RocksDB verifies every byte, and would pin a carrier thread that long. */
+    @Override
+    public Opening open(Space space, Group group, Optional<StoreMachine> parent) {
+        CompletableFuture<OpenSpace> result = new CompletableFuture<>();
+        Thread thread = Thread.ofPlatform().name("space-open").start(() -> {
+            try {
+                result.complete(
+                        space.paxos().isPresent()
+                                ? new PaxosSpace(
+                                        space, group, context.first(), context.config(), node, context.census())
+                                : new RaftSpace(
+                                        group.number(),
+                                        Optional.of(new RatisReplica(
+                                                space, group, parent, context.first(), context.config(), node)),
+                                        context));
+            } catch (InterruptedException | RuntimeException | Error e) {
+                result.completeExceptionally(e);
+            }
+        });
+        return new Opening(result, thread::interrupt);
+    }
+
+    @Override
+    public void delete(int group) {
+        SpaceFolder.retire(context.first(), node, group);
+    }
+
+    @Override
+    public void fail(String advice, Throwable cause) {
+        node.fail(advice, cause);
+    }
+}

@@ -1,0 +1,124 @@
+package meridian.spaces;
+
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import meridian.base.Environment;
+import meridian.base.Invariant;
+import meridian.component.NodeContext;
+import meridian.net.GroupTransport;
+import meridian.raft.Member;
+import meridian.raft.RaftConfig;
+import meridian.raft.RatisReplicator;
+import meridian.raft.Replicator;
+import meridian.store.GroupControl;
+import meridian.store.ReplicatedStore;
+import meridian.store.state.StoreMachine;
+import org.jspecify.annotations.Nullable;
+
+/** A replica on this node's disk and transport. */
+final class RatisReplica implements Replica {
+    private final Deque<Runnable> closers = new ArrayDeque<>();
+    private final Member self;
+    private final GroupControl control;
+    private volatile boolean removed;
+
+    private volatile boolean stopped;
+    private @Nullable StoreMachine founded;
+
+    /**
+     * Unless this node is an initial member or has a log, it waits until another node has the group.
+     *
+     * @param parent the sealed state that an initial member of a split's child starts from
+     */
+    RatisReplica(
+            Space space,
+            Group group,
+            Optional<StoreMachine> parent,
+            SystemGroup first,
+            SpacesConfig config,
+            NodeContext node)
+            throws InterruptedException {
+        Environment ports = node.ports();
+        Path folder = SpaceFolder.of(node, group.number());
+        Member own = first.raft().self();
+        long incarnation = SpaceFolder.incarnation(space, group, first, node, founds -> {
+            if (founds && space.replication().sharded()) {
+                Invariant.check(parent.isPresent() == (group.parent() != 0), "a child starts from its parent's state");
+                founded = StoreMachine.found(
+                        folder.resolve("store"),
+                        config.storage(node.encryption()),
+                        ports.disk(),
+                        new StoreMachine.Seed(group.range(), parent));
+            }
+        });
+        self = new Member(own.node(), incarnation, own.peer(), own.client(), own.metrics(), false);
+        List<Member> known = group.founders().stream().anyMatch(self::isSameAs)
+                ? group.founders()
+                : first.members().stream()
+                        .filter(each -> !each.node().equals(own.node()))
+                        .toList();
+        try {
+            StoreMachine machine = founded != null
+                    ? founded
+                    : StoreMachine.open(folder.resolve("store"), config.storage(node.encryption()), ports.disk());
+            closers.push(machine::close);
+            GroupTransport links = new GroupTransport(node.links(), group.number());
+            closers.push(links::close);
+            RaftConfig raft = first.raft()
+                    .forGroup(group.number(), folder.resolve("raft"), self, known)
+                    .asShard(space.replication().sharded());
+            RatisReplicator log = RatisReplicator.open(
+                    raft, links, machine, ports.clock(), ports.ticker(), ports.disk(), (what, cause) -> {
+                        if (cause instanceof Replicator.Removed) {
+                            removed = true;
+                        } else if (cause instanceof Replicator.Stopped && !space.isEverywhere()) {
+                            stopped = true;
+                        } else {
+                            node.fail("space " + space.name() + ": " + what, cause);
+                        }
+                    });
+            closers.push(log::close);
+            // Before the log, which reports each message that arrives while it closes as an error.
+            closers.push(links::close);
+
+            ReplicatedStore store =
+                    ReplicatedStore.openSecondary(machine, log, first.limits(space), first.access(), ports);
+            closers.push(store::close);
+            control = store.control();
+            control.shareTokensOf(first.control());
+        } catch (RuntimeException | InterruptedException e) {
+            close();
+            throw e;
+        }
+    }
+
+    @Override
+    public Member self() {
+        return self;
+    }
+
+    @Override
+    public GroupControl control() {
+        return control;
+    }
+
+    @Override
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    @Override
+    public boolean isRemoved() {
+        return removed;
+    }
+
+    @Override
+    public void close() {
+        while (!closers.isEmpty()) {
+            closers.pop().run();
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package meridian.spaces;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import meridian.store.state.StoreMachine;
+
+/** A node's disk and threads, as {@link GroupHost} needs them. A simulation has its own. */
+interface Replicas {
+    /** If so, it opens without other nodes. */
+    boolean hasData(Space space, Group group);
+
+    /** Whether this node has yet to start as an initial member. */
+    boolean founds(Group group);
+
+    /** @param parent the sealed state that an initial member of a split's child starts from */
+    Opening open(Space space, Group group, Optional<StoreMachine> parent);
+
+    /** @param abort ends a wait for other nodes */
+    record Opening(CompletableFuture<OpenSpace> result, Runnable abort) {}
+
+    /** Deletes a replica that is not open. This node never starts as an initial member of the group again. */
+    void delete(int group);
+
+    /** Stops the node. */
+    void fail(String advice, Throwable cause);
+}

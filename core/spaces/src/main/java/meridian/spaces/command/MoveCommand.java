@@ -1,0 +1,92 @@
+package meridian.spaces.command;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Optional;
+import meridian.base.Bytes;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.protocol.SetHomeRequest;
+import meridian.protocol.SpaceStatus;
+import meridian.spaces.SpaceHealthText;
+import meridian.spaces.Spaces;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "move",
+        description = "Moves the leader and voters of a space or a shard to another home region, while it is in use.",
+        footer = {
+            "",
+            "Examples:",
+            "  meridian space move orders --home eu",
+            "  meridian space move bank --shard-of us/ --home us"
+        })
+final class MoveCommand extends SpaceCommand {
+    @Option(names = "--detach", description = "Do not wait until it has moved.")
+    private boolean detach;
+
+    @Parameters(paramLabel = "NAME", description = "The space's name.")
+    private String name = "";
+
+    @Option(
+            names = "--home",
+            paramLabel = "REGION",
+            required = true,
+            description = "The leader's region; for the default space '' allows any.")
+    private String home = "";
+
+    @Option(names = "--shard-of", paramLabel = "KEY", description = "Move only the shard that has this key.")
+    private String key = "";
+
+    MoveCommand(CommandContext context, boolean detach) {
+        super(context);
+        this.detach = detach;
+    }
+
+    @Override
+    protected void run(ClusterConnection cluster) {
+        awaitRegions(cluster);
+        cluster.spaces()
+                .setHome(SetHomeRequest.newBuilder()
+                        .setName(name)
+                        .setHome(home)
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .build());
+        if (detach || home.isEmpty()) {
+            screen.remark((key.isEmpty() ? "Space " : "A shard of ")
+                    + name
+                    + (home.isEmpty() ? " has no home now." : " moves to " + home + "."));
+        } else if (key.isEmpty()) {
+            show(List.of(follow(cluster, name, this::pendingInAll)));
+        } else {
+            showShards(follow(cluster, name, space -> pending(shardOfKey(space))));
+        }
+    }
+
+    private SpaceStatus shardOfKey(SpaceStatus space) {
+        return space.getShardsList().stream()
+                .filter(shard -> Bytes.wrap(shard.getStart().toByteArray()).compareTo(Bytes.utf8(key)) <= 0)
+                .toList()
+                .getLast()
+                .getGroup();
+    }
+
+    private Optional<String> pendingInAll(SpaceStatus space) {
+        List<String> pending = SpaceHealthText.groups(space).stream()
+                .flatMap(group -> pending(group).stream())
+                .toList();
+        return pending.size() > 1
+                ? Optional.of("has " + pending.size() + " shards to move")
+                : pending.stream().findFirst();
+    }
+
+    private Optional<String> pending(SpaceStatus group) {
+        if (!group.getHome().equals(home) || (group.getWantedVotersCount() == 0 && !name.equals(Spaces.DEFAULT))) {
+            return Optional.of("is waiting for its placement");
+        }
+        return SpaceHealthText.move(group)
+                .or(() -> isLedFromHome(group) ? Optional.empty() : Optional.of("is transferring its leadership"));
+    }
+}

@@ -1,0 +1,114 @@
+package meridian.store.shard;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.access.Caller;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.base.Urgency;
+import meridian.store.Freshness;
+import meridian.store.Reply;
+import meridian.store.RequestCheck;
+import meridian.store.Store;
+import meridian.store.StoreError;
+import meridian.store.state.Part;
+import meridian.store.state.ResultCodec;
+import meridian.store.state.ShardCommand;
+import meridian.store.state.StoreCodec;
+import meridian.store.state.StoreCommand;
+
+/** One request, across its attempts. */
+final class Call {
+
+    final Router router;
+    final Caller caller;
+
+    /** Kept by all attempts, so that the request eventually has priority. */
+    final long age;
+
+    private final RequestCheck check;
+    private final long begin;
+
+    Call(Router router, Caller caller, RequestCheck check) {
+        this.router = router;
+        this.caller = caller;
+        this.check = check;
+        this.age = router.nextAge();
+        this.begin = router.ticker.nanos();
+    }
+
+    Call(Router router, Caller caller) {
+        this(router, caller, new RequestCheck(router.requests));
+    }
+
+    /** Repeats an attempt that had no effect, until the request's timeout. */
+    <T> CompletableFuture<Reply<T>> retry(Supplier<CompletableFuture<Reply<T>>> attempt) {
+        return repeat(attempt, Replies::isRetryable, 1)
+                .thenApply(reply -> Replies.is(reply, StoreError.Transient.class)
+                        ? Replies.unavailable("the keys are locked by a transaction or a split")
+                        : reply);
+    }
+
+    <T> CompletableFuture<Reply<T>> repeat(
+            Supplier<CompletableFuture<Reply<T>>> attempt, Predicate<Reply<T>> again, int number) {
+        return attempt.get()
+                .thenCompose(reply ->
+                        again.test(reply) && router.ticker.since(begin).compareTo(router.requests.timeout()) < 0
+                                ? router.pause(number)
+                                        .thenCompose(running ->
+                                                running ? repeat(attempt, again, number + 1) : Replies.of(reply))
+                                : Replies.of(reply));
+    }
+
+    /** Sends a request to each group of a range, and all of them again if one must be retried. */
+    <T> CompletableFuture<Reply<List<T>>> toAll(
+            Layout.Keyspace space, KeyRange range, Function<Router.Piece, CompletableFuture<Reply<T>>> request) {
+        return retry(() ->
+                Replies.all(router.route(space, range).stream().map(request).toList()));
+    }
+
+    <T> CompletableFuture<Reply<T>> submit(GroupClient group, ShardCommand<T> command, Urgency urgency) {
+        return submit(group, new StoreCommand.Shard(command), command.result(), urgency);
+    }
+
+    <T> CompletableFuture<Reply<T>> submit(
+            GroupClient group, StoreCommand command, ResultCodec.Of<T> codec, Urgency urgency) {
+        Bytes body = StoreCodec.encode(command.from(caller));
+        Optional<StoreError> refusal = check.refusal(body.length());
+        return refusal.isPresent() ? Replies.refused(refusal.get()) : group.submit(body, codec, urgency);
+    }
+
+    /** A read that meets a lock goes through the log, where it can leave a claim. */
+    CompletableFuture<Reply<Store.TransactionResult>> evaluate(GroupClient group, Part part, Freshness freshness) {
+        return group.query(caller, freshness, new Query.Evaluate(part))
+                .thenCompose(reply -> Replies.is(reply, StoreError.Locked.class)
+                        ? repeat(
+                                        () -> submit(group, new ShardCommand.Execute(age, 0, part), Urgency.AT_ONCE),
+                                        next -> Replies.is(next, StoreError.Locked.class),
+                                        1)
+                                .thenApply(Replies::idempotent)
+                        : Replies.of(reply));
+    }
+
+    /** One attempt to find a revision that includes every acknowledged write of these keys, and to raise all their groups to it. */
+    CompletableFuture<Reply<Long>> snapshot(List<Router.Piece> pieces) {
+        var revisions = pieces.stream()
+                .map(piece -> Replies.then(
+                        evaluate(piece.group(), Part.reading(piece.range()), Freshness.LINEARIZABLE),
+                        done -> Replies.done(done.header().revision(), done.header())))
+                .toList();
+        return Replies.then(Replies.all(revisions), found -> {
+            long greatest = found.header().revision();
+            var ticks = IntStream.range(0, pieces.size())
+                    .filter(i -> found.value().get(i) < greatest)
+                    .mapToObj(i -> pieces.get(i).group().tick(greatest))
+                    .toList();
+            return Replies.then(Replies.all(ticks), _ -> Replies.done(greatest, found.header()));
+        });
+    }
+}

@@ -1,0 +1,209 @@
+package meridian.chaos.load;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.chaos.base.Await;
+import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.DeleteSpaceRequest;
+import meridian.protocol.ReplicaStatus;
+import meridian.protocol.SetHomeRequest;
+import meridian.protocol.ShardStatus;
+import meridian.protocol.SpacesGrpc;
+import meridian.protocol.SplitShardRequest;
+import meridian.protocol.SurveyRequest;
+import meridian.testkit.SeededRandomness;
+
+/** The workloads of transactions and watches in a sharded space, whose shards split between their keys and move meanwhile. */
+final class ShardsWorkload implements Workload {
+    private static final List<String> REGIONS = List.of("eu", "us", "ap");
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SETTLED_MAX = Duration.ofMinutes(2);
+
+    private final WorkloadContext stage;
+    private final String space;
+    private final List<Endpoint> endpoints;
+    private final List<Workload> workloads = new ArrayList<>();
+    private final Thread operator = Thread.ofVirtual().unstarted(this::operate);
+
+    /** All nodes that each shard has had a voter on. */
+    private final Map<Integer, Set<String>> voters = new ConcurrentHashMap<>();
+
+    private volatile boolean over;
+
+    ShardsWorkload(WorkloadContext stage) {
+        this.stage = stage;
+        this.space = "shards-" + Integer.toHexString(stage.everything().hashCode());
+        this.endpoints = stage.endpoints().stream().map(each -> each.in(space)).toList();
+    }
+
+    @Override
+    public String name() {
+        return stage.name();
+    }
+
+    private List<ByteString> keys(String... names) {
+        return Stream.of(names)
+                .map(name -> ByteString.copyFromUtf8(stage.prefix() + name))
+                .toList();
+    }
+
+    private List<ByteString> firstSplitKeys() {
+        return keys("txn/account/2", "txn/list0/2", "watch/k3");
+    }
+
+    @Override
+    public void start() {
+        awaitReplicas();
+        Function<String, WorkloadContext> within = name -> new WorkloadContext(
+                endpoints,
+                stage.prefix(),
+                name,
+                stage.timeline(),
+                stage.randomness().fork());
+        workloads.addAll(
+                List.of(new TransactionWorkload(within.apply("txn")), new WatchWorkload(within.apply("watch"))));
+        workloads.forEach(Workload::start);
+        operator.start();
+    }
+
+    private static <T> T call(Endpoint endpoint, Function<SpacesGrpc.SpacesBlockingStub, T> request) {
+        try (StoreClient client = new StoreClient(endpoint)) {
+            return request.apply(SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT));
+        }
+    }
+
+    private List<ShardStatus> shards(Endpoint endpoint) {
+        List<ShardStatus> shards =
+                call(endpoint, spaces -> spaces.survey(SurveyRequest.getDefaultInstance())).getSpacesList().stream()
+                        .filter(each -> each.getName().equals(space))
+                        .flatMap(each -> each.getShardsList().stream())
+                        .toList();
+        shards.stream()
+                .filter(shard -> !shard.getGroup().getLeader().isEmpty())
+                .forEach(shard -> shard.getGroup().getReplicasList().stream()
+                        .filter(ReplicaStatus::getVoter)
+                        .forEach(voter -> voters.computeIfAbsent(shard.getNumber(), _ -> ConcurrentHashMap.newKeySet())
+                                .add(voter.getNode())));
+        return shards;
+    }
+
+    private void operate() {
+        SeededRandomness random = stage.randomness().fork();
+        List<ByteString> keys = keys(
+                "txn/account/1",
+                "txn/account/3",
+                "txn/list0/1",
+                "txn/list0/3",
+                "txn/m",
+                "watch/k1",
+                "watch/k2",
+                "watch/k5");
+        for (; !over; Await.pause(INTERVAL)) {
+            Endpoint node = random.pick(stage.endpoints());
+            try {
+                shards(node);
+                call(
+                        node,
+                        spaces -> random.chance(0.4)
+                                ? spaces.splitShard(SplitShardRequest.newBuilder()
+                                        .setName(space)
+                                        .setKey(random.pick(keys))
+                                        .build())
+                                : spaces.setHome(SetHomeRequest.newBuilder()
+                                        .setName(space)
+                                        .setKey(random.pick(keys))
+                                        .setHome(random.pick(REGIONS))
+                                        .build()));
+            } catch (StatusRuntimeException _) {
+                // The node is down, or the shard cannot split now.
+            }
+        }
+    }
+
+    @Override
+    public void awaitReplicas() {
+        new WholeSpace(
+                        stage.endpoints(),
+                        CreateSpaceRequest.newBuilder()
+                                .setName(space)
+                                .setSurvive("region")
+                                .setSharded(true)
+                                .addAllSplitKeys(firstSplitKeys())
+                                .build())
+                .await();
+    }
+
+    @Override
+    public void stop() {
+        over = true;
+        Await.end(List.of(operator));
+        awaitReplicas();
+        workloads.forEach(Workload::stop);
+    }
+
+    @Override
+    public Workload.Count count() {
+        return workloads.stream().map(Workload::count).reduce(Workload.Count.NOTHING, Workload.Count::plus);
+    }
+
+    @Override
+    public List<Finding> verify(FinalState ofDefault) {
+        Endpoint first = stage.endpoints().getFirst();
+        Await.until(
+                "no lock, decision or split is left",
+                SETTLED_MAX,
+                () -> shards(first).stream()
+                        .allMatch(shard -> shard.getTransactions() == 0
+                                && !shard.getSplitting()
+                                && !shard.getGroup().getLeader().isEmpty()));
+        try (StoreClient client = new StoreClient(endpoints.getFirst())) {
+            Await.until(
+                    "all shards are at one revision",
+                    SETTLED_MAX,
+                    () -> client.read(EtcdMessages.all(stage.own()), TIMEOUT) instanceof Reply.Responded<?>);
+        }
+        // A sharded space has no hash.
+        FinalState truth = FinalState.request(endpoints, stage.own(), 1, Map.of(first.node(), 0L));
+        List<Finding> findings = new ArrayList<>(List.of(
+                truth.agreement(),
+                Finding.of(
+                        "shards were split",
+                        () -> Finding.require(
+                                shards(first).size() > firstSplitKeys().size() + 1, "none was")),
+                Finding.of(
+                        "replicas were moved",
+                        () -> Finding.require(
+                                endpoints.size() <= 3
+                                        || voters.values().stream().anyMatch(nodes -> nodes.size() > 3),
+                                "none was"))));
+        workloads.forEach(each -> findings.addAll(each.verify(truth)));
+        call(
+                first,
+                spaces -> spaces.deleteSpace(
+                        DeleteSpaceRequest.newBuilder().setName(space).build()));
+        return findings;
+    }
+
+    @Override
+    public void save(Path folder) {
+        Machine.disk().createFolders(folder.resolve(name()));
+        workloads.forEach(each -> each.save(folder.resolve(name())));
+    }
+
+    @Override
+    public void close() {
+        over = true;
+        workloads.forEach(Workload::close);
+    }
+}
