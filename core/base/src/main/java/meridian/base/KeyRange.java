@@ -41,6 +41,13 @@ public record KeyRange(Bytes start, Bytes end) {
         return key.compareTo(start) >= 0 && (end.isEmpty() || key.compareTo(end) < 0);
     }
 
+    /** The keys that are in both. May be empty. */
+    public KeyRange intersect(KeyRange other) {
+        return new KeyRange(
+                start.compareTo(other.start) >= 0 ? start : other.start,
+                !other.hasEnd() || (hasEnd() && end.compareTo(other.end) <= 0) ? end : other.end);
+    }
+
     public boolean isEmpty() {
         return hasEnd() && start.compareTo(end) >= 0;
     }

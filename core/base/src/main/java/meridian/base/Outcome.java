@@ -1,5 +1,6 @@
 package meridian.base;
 
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -45,6 +46,24 @@ public sealed interface Outcome<T> {
 
     static <T> Outcome<T> unknown(String message) {
         return new Unknown<>(message);
+    }
+
+    default ByteWriter write(ByteWriter out, BiConsumer<ByteWriter, T> value) {
+        switch (this) {
+            case Applied<T>(T applied) -> value.accept(out.u8(0), applied);
+            case NotApplied<T>(Refusal refusal, String message) ->
+                out.u8(1).text(refusal.name()).text(message);
+            case Unknown<T>(String message) -> out.u8(2).text(message);
+        }
+        return out;
+    }
+
+    static <T> Outcome<T> read(ByteReader in, Function<ByteReader, T> value) {
+        return switch (in.u8()) {
+            case 0 -> applied(value.apply(in));
+            case 1 -> notApplied(Refusal.valueOf(in.text()), in.text());
+            default -> unknown(in.text());
+        };
     }
 
     default <R> Outcome<R> map(Function<? super T, ? extends R> function) {

@@ -1,9 +1,19 @@
 package meridian.base;
 
+import java.util.Arrays;
+
 /** A source of random numbers. Tests seed it; state machines must never use it. */
 @FunctionalInterface
 public interface Randomness {
     long nextLong();
+
+    default byte[] nextBytes(int length) {
+        ByteWriter bytes = new ByteWriter(length + Long.BYTES);
+        while (bytes.length() < length) {
+            bytes.u64(nextLong());
+        }
+        return Arrays.copyOf(bytes.toArray(), length);
+    }
 
     /** A number from 0 to {@code bound - 1}. */
     default int nextInt(int bound) {

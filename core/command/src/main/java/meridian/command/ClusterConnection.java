@@ -56,11 +56,6 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return report(limited(OperationsGrpc.newBlockingStub(channel))::inspect);
     }
 
-    /** No deadline: the duration depends on the data size. */
-    public JsonNode backUp() {
-        return report(OperationsGrpc.newBlockingStub(channel)::backUp);
-    }
-
     public JsonNode finishUpgrade() {
         return report(limited(OperationsGrpc.newBlockingStub(channel))::finishUpgrade);
     }

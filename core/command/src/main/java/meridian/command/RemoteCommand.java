@@ -13,7 +13,7 @@ public abstract class RemoteCommand implements Callable<Integer> {
     protected final Screen screen;
 
     @Mixin
-    private final Remote remote;
+    protected final Remote remote;
 
     protected RemoteCommand(CommandContext context) {
         this.context = context;

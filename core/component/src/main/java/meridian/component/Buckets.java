@@ -12,6 +12,9 @@ public interface Buckets {
     /** The resource kind of the objects in {@link #SYSTEM}. */
     String SYSTEM_KIND = "system-files";
 
+    /** The only folder of {@link #SYSTEM} that backups include. The others belong to running processes. */
+    String SYSTEM_MODELS = "models/";
+
     PortConfig port();
 
     AccessKey accessKey(String apiToken);

@@ -20,6 +20,11 @@ public interface ClientProtocol {
     /** The environment variables that its clients usually read. */
     Map<String, String> variables(Target target);
 
+    /** Whether {@code meridian dev} leaves it idle until its first use. */
+    default boolean isLazyInDev() {
+        return false;
+    }
+
     /** The options that it adds to {@code meridian dev}. */
     default List<DevOption> devOptions() {
         return List.of();

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  *
  * @param summary one line
  * @param problems what the operator should do, beyond what the state says
- * @param details for programs and the component's console page
+ * @param details for programs and the component's console page. {@code doctor} prints the field {@code note}, if there is one
  */
 public record ComponentStatus(State state, String summary, List<Problem> problems, JsonNode details) {
     private static final ObjectMapper JSON = new ObjectMapper();

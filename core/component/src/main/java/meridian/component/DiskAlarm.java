@@ -32,6 +32,7 @@ public final class DiskAlarm implements RunningComponent {
             Thread.ofPlatform().name("disk-alarm").daemon().factory());
 
     private volatile boolean atReserve;
+    private volatile boolean refusing;
 
     public DiskAlarm(DiskReserve reserve, Transport transport, Ticker ticker) {
         this.reserve = reserve;
@@ -46,6 +47,7 @@ public final class DiskAlarm implements RunningComponent {
 
     private void poll() {
         atReserve = reserve.available() < 0;
+        refusing = atReserve || (!raisedNanos.isEmpty() && refusal().isPresent());
         if (atReserve && reserve.half().available() < 0) {
             transport.links().forEach(link -> transport.call(link.peer(), SERVICE, new byte[0], INTERVAL));
         }
@@ -58,6 +60,11 @@ public final class DiskAlarm implements RunningComponent {
     /** Whether this node's disk was at its reserve, at most a second ago. */
     public boolean wasAtReserve() {
         return atReserve;
+    }
+
+    /** Whether there was a {@link #refusal}, at most a second ago. */
+    public boolean wasRefusing() {
+        return refusing;
     }
 
     /** Why writes other than deletes must be refused now. */

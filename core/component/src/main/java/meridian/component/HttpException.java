@@ -75,6 +75,8 @@ public final class HttpException extends RuntimeException {
                 new HttpException(AdminResponse.BAD_REQUEST, bytes + " bytes exceed the limit of " + max + " bytes.");
             case StoreError.LeaseNotFound _ -> new HttpException(AdminResponse.NOT_FOUND, "The lease has expired.");
             case StoreError.KeyNotFound _ -> new HttpException(AdminResponse.CONFLICT, "The key no longer exists.");
+            case StoreError.Transient _ ->
+                new HttpException(AdminResponse.UNAVAILABLE, "The keys are busy: try again.");
             case StoreError.Corrupt _ ->
                 new HttpException(AdminResponse.UNAVAILABLE, "The nodes' data differ, so writes are refused.");
             case StoreError.FeatureLevelTooLow _ ->

@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 import meridian.access.AuditTrail;
 import meridian.base.Address;
 import meridian.base.Clock;
+import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.JobScheduler;
@@ -182,6 +183,16 @@ public final class NodeContext {
         return new AccessControl(use(GroupControl.class), ports.clock());
     }
 
+    /** For all data that a component writes to the disk. It is the same on all nodes, and never changes. */
+    public Encryption encryption() {
+        return use(Encryption.class);
+    }
+
+    /** See {@link PendingRestore}. */
+    public boolean isRestoring() {
+        return use(PendingRestore.class).isPending();
+    }
+
     public DiskAlarm diskAlarm() {
         return use(DiskAlarm.class);
     }
@@ -197,7 +208,12 @@ public final class NodeContext {
 
     /** As above, on other event loops. */
     public Listener listen(Sockets sockets, PortConfig port, int connectionsMax) {
-        Listener listener = Listener.bindOrRetry(sockets, component, port, connectionsMax, ports.disk());
+        return listen(sockets, port, connectionsMax, Optional.empty());
+    }
+
+    /** As above, optionally with UDP on the same port. */
+    public Listener listen(Sockets sockets, PortConfig port, int connectionsMax, Optional<ChannelHandler> datagrams) {
+        Listener listener = Listener.bindOrRetry(sockets, component, port, connectionsMax, ports.disk(), datagrams);
         listeners.add(listener);
         return listener;
     }

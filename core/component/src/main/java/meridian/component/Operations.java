@@ -22,7 +22,6 @@ public final class Operations {
     private final Semaphore userPermits = new Semaphore(4 * AT_ONCE);
 
     public static final String INSPECT = "inspect";
-    public static final String BACK_UP = "back-up";
     public static final String FINISH_UPGRADE = "finish-upgrade";
 
     /** May block. The operator receives the message of any exception. */

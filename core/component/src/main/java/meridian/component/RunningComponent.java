@@ -43,6 +43,11 @@ public interface RunningComponent extends AutoCloseable {
         return List.of();
     }
 
+    /** Its data for backups, unless all of that is in its system state. */
+    default Optional<BackupSource> backupSource() {
+        return Optional.empty();
+    }
+
     /** Admin port handlers, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
     default Map<String, AdminHandler> pages() {
         return Map.of();

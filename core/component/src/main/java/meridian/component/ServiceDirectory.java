@@ -1,6 +1,7 @@
 package meridian.component;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import meridian.base.Address;
 
@@ -12,6 +13,15 @@ public interface ServiceDirectory {
      * @param listener is called by one thread at a time, and may block
      */
     Runnable watch(String service, Consumer<List<Endpoint>> listener);
+
+    /**
+     * Replaces the healthy instances that a component has registered on this node. Clients cannot change them.
+     *
+     * @param owner the component's name
+     */
+    CompletableFuture<?> publish(String owner, List<Registration> instances);
+
+    record Registration(String id, String service, int port) {}
 
     record Endpoint(Address address, String region, int weight) {}
 }

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import meridian.base.Bytes;
 import meridian.server.PortConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +33,17 @@ public interface Topics {
     /** Returns when all messages are durable. After a failure some of them may have been written. */
     void append(String topic, List<byte[]> values);
 
+    /** As {@link #append}, with a receipt for each message: one that is invalid does not fail the others. */
+    List<Receipt> send(String topic, List<Entry> messages);
+
+    /** Waits briefly for committed messages, and returns at most about a megabyte. */
+    Fetched fetch(Fetch request);
+
     /** The number of offsets that the group has not committed. */
     long lag(String group, String topic);
+
+    /** The number of a queue's messages that its share group has not acknowledged. */
+    long queueDepth(String queue);
 
     /** Aborts the open transactions whose transactional ids match. */
     void abortTransactions(Predicate<String> ids);
@@ -47,6 +57,25 @@ public interface Topics {
 
     /** Reads for a limited time, and about a megabyte. */
     Page read(Read request);
+
+    /** An absent key or value is empty. */
+    record Entry(Bytes key, Bytes value, List<Header> headers) {}
+
+    /** @param error empty if the message is durable */
+    record Receipt(int partition, long offset, String error) {
+        public static Receipt failed(Throwable cause) {
+            return new Receipt(-1, -1, String.valueOf(cause.getMessage()));
+        }
+    }
+
+    /**
+     * @param reader the name of the consumer that is kept between calls
+     * @param offsets by partition; the others are read from their start
+     * @param lengthMax longer messages are skipped
+     */
+    record Fetch(String reader, String topic, Map<Integer, Long> offsets, int lengthMax) {}
+
+    record Fetched(List<Entry> entries, int skipped, Map<Integer, Long> next) {}
 
     /** Offsets; {@code end} is exclusive. */
     record Range(long start, long end) {}

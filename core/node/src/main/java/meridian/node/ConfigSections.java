@@ -16,6 +16,7 @@ import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import meridian.server.encryption.EncryptionConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 
@@ -39,6 +40,10 @@ record ConfigSections(List<Component<?>> components, String text) {
                 component -> configured.add(ConfiguredComponent.read(component, file, self.allowInsecure())));
         NodeConfig.Store store = file.group("store", ConfigSections::readStore, "The key-value store and its limits.");
         AccessConfig access = file.group("access", AccessConfig::read, "Logins, once access control is on.");
+        Optional<EncryptionConfig> encryption = file.optionalGroup(
+                "encryption",
+                EncryptionConfig::read,
+                "Encryption at rest. It is chosen when a cluster is created or restored, and is the same on all nodes.");
         AuditConfig audit = file.group("audit", AuditConfig::read, "The audit log, `audit.jsonl` in the data folder.");
         NodeConfig.Raft raft = file.group("raft", ConfigSections::readRaft, "Consensus and the replicated log.");
         LinkLimits net = file.group("net", ConfigSections::readNet, "The links between the nodes.");
@@ -52,6 +57,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 configured,
                 store,
                 access,
+                encryption,
                 audit,
                 raft,
                 links,
@@ -124,6 +130,10 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "members",
                         ConfiguredMember::read,
                         "The initial members of a new cluster, including this node; the same on all of them. Empty: this node alone. Once the cluster has data, change membership with `meridian member`, not here."),
+                fields.optionalGroup(
+                        "self",
+                        ConfiguredMember::read,
+                        "This node, if `cluster.members` does not list it. It then joins those members after `meridian member add`, so that all nodes can share one file."),
                 fields.value(
                         "dead-after",
                         Kinds.PERIOD,

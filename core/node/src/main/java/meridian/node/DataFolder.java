@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import meridian.access.AuditLog;
 import meridian.base.Disk;
+import meridian.base.Encryption;
+import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
 import meridian.server.Refusal;
@@ -19,17 +21,30 @@ public final class DataFolder implements AutoCloseable {
 
     private final Path path;
     private final Identity identity;
+    private final Encryption encryption;
     private final FolderLock lock;
 
-    private DataFolder(Path path, Identity identity, FolderLock lock) {
+    private DataFolder(Path path, Identity identity, Encryption encryption, FolderLock lock) {
         this.path = path;
+        this.encryption = encryption;
         this.identity = identity;
         this.lock = lock;
     }
 
-    /** Throws {@link Refusal} if the folder is in use, belongs to another node, or is corrupt or partially restored. */
-    public static DataFolder open(Path path, String cluster, NodeId node, Disk disk, Randomness randomness) {
-        DataFolder folder = claim(path, cluster, node, disk, randomness);
+    /** Throws {@link Refusal} if the folder is in use, belongs to another node or key, or is corrupt or partially restored. */
+    public static DataFolder open(NodeConfig config, Environment ports) {
+        return open(
+                config.node().data(),
+                config.cluster().name(),
+                config.node().id(),
+                config.unlock(ports.disk()),
+                ports.disk(),
+                ports.randomness());
+    }
+
+    public static DataFolder open(
+            Path path, String cluster, NodeId node, Encryption encryption, Disk disk, Randomness randomness) {
+        DataFolder folder = claim(path, cluster, node, encryption, disk, randomness);
         if (disk.exists(restoring(path))) {
             folder.close();
             throw new Refusal("The data folder " + path
@@ -39,13 +54,15 @@ public final class DataFolder implements AutoCloseable {
     }
 
     /** As above, but also during a restore. */
-    public static DataFolder claim(Path path, String cluster, NodeId node, Disk disk, Randomness randomness) {
+    public static DataFolder claim(
+            Path path, String cluster, NodeId node, Encryption encryption, Disk disk, Randomness randomness) {
         disk.createFolders(path);
         FolderLock lock = FolderLock.take(path).orElseThrow(() -> inUse(path));
         try {
-            Identity identity = identify(path, cluster, node, disk, randomness);
+            Identity identity =
+                    identify(path, new Identity(cluster, node, randomness.nextLong(), encryption.keyId()), disk);
             List.of(RAFT, STORE).forEach(name -> hide(path.resolve(name), disk));
-            return new DataFolder(path, identity, lock);
+            return new DataFolder(path, identity, encryption, lock);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
@@ -65,12 +82,13 @@ public final class DataFolder implements AutoCloseable {
                 + ": stop that one first, or give this node a folder of its own (node.data).");
     }
 
-    private static Identity identify(Path path, String cluster, NodeId node, Disk disk, Randomness randomness) {
+    private static Identity identify(Path path, Identity fresh, Disk disk) {
+        String cluster = fresh.cluster();
+        NodeId node = fresh.node();
         Path file = path.resolve(IDENTITY);
         Optional<Identity> found = read(file, node, disk);
         if (found.isEmpty()) {
             refuseForeignFiles(path, disk);
-            Identity fresh = Identity.draw(cluster, node, randomness);
             fresh.write(disk, file);
             return fresh;
         }
@@ -83,7 +101,20 @@ public final class DataFolder implements AutoCloseable {
             throw new Refusal("The data folder " + path + " belongs to node '" + identity.node() + "', not to '" + node
                     + "': use another folder (node.data), or correct node.id.");
         }
+        if (!identity.dataKeyId().equals(fresh.dataKeyId())) {
+            throw new Refusal("The data folder " + path + keyMismatch(identity.dataKeyId(), fresh.dataKeyId()));
+        }
         return identity;
+    }
+
+    private static String keyMismatch(String stored, String configured) {
+        if (stored.isEmpty()) {
+            return " is not encrypted: remove the section encryption. To encrypt a cluster, restore its backup into new folders.";
+        }
+        return configured.isEmpty()
+                ? " is encrypted, but the configuration has no section encryption."
+                : " is encrypted with the data key " + stored + ", but encryption.keyring has " + configured
+                        + ": copy the keyring from another node.";
     }
 
     private static Optional<Identity> read(Path file, NodeId node, Disk disk) {
@@ -151,6 +182,10 @@ public final class DataFolder implements AutoCloseable {
 
     public Identity identity() {
         return identity;
+    }
+
+    public Encryption encryption() {
+        return encryption;
     }
 
     /** For the log and incoming snapshots. */

@@ -10,23 +10,22 @@ import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Disk;
 import meridian.base.NodeId;
-import meridian.base.Randomness;
 import meridian.server.Refusal;
 
 /**
  * The owner of a data folder.
  *
  * @param incarnation a random number chosen on first use: a node that lost its folder returns with a new one
+ * @param dataKeyId of the key that encrypts the folder; empty for none
  */
-public record Identity(String cluster, NodeId node, long incarnation) {
+public record Identity(String cluster, NodeId node, long incarnation, String dataKeyId) {
     /** Version of the data folder layout. */
     private static final int FORMAT = 1;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Keeps versions without encryption from opening an encrypted folder. */
+    private static final int FORMAT_ENCRYPTED = 2;
 
-    static Identity draw(String cluster, NodeId node, Randomness randomness) {
-        return new Identity(cluster, node, randomness.nextLong());
-    }
+    private static final ObjectMapper JSON = new ObjectMapper();
 
     static Optional<Identity> read(Disk disk, Path file) {
         return disk.exists(file) ? Optional.of(parse(disk.read(file), file)) : Optional.empty();
@@ -40,7 +39,8 @@ public record Identity(String cluster, NodeId node, long incarnation) {
         try {
             return JSON.writerWithDefaultPrettyPrinter()
                             .writeValueAsString(JSON.createObjectNode()
-                                    .put("format", FORMAT)
+                                    .put("format", dataKeyId.isEmpty() ? FORMAT : FORMAT_ENCRYPTED)
+                                    .put("dataKeyId", dataKeyId)
                                     .put("cluster", cluster)
                                     .put("node", node.name())
                                     .put("incarnation", HexFormat.of().toHexDigits(incarnation)))
@@ -54,14 +54,15 @@ public record Identity(String cluster, NodeId node, long incarnation) {
         try {
             JsonNode json = JSON.readTree(content);
             int format = json.path("format").asInt();
-            if (format > FORMAT) {
+            if (format > FORMAT_ENCRYPTED) {
                 throw new Refusal(file + " is of format " + format + ", this version of Meridian supports up to "
-                        + FORMAT + ": start the node with the newer version that created it.");
+                        + FORMAT_ENCRYPTED + ": start the node with the newer version that created it.");
             }
             return new Identity(
                     json.required("cluster").asText(),
                     new NodeId(json.required("node").asText()),
-                    HexFormat.fromHexDigitsToLong(json.required("incarnation").asText()));
+                    HexFormat.fromHexDigitsToLong(json.required("incarnation").asText()),
+                    json.path("dataKeyId").asText());
         } catch (IOException | IllegalArgumentException e) {
             throw new DamagedIdentity(file, e);
         }

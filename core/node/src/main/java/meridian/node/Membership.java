@@ -15,6 +15,7 @@ record Membership(Member self, List<Member> founders) {
         ConfiguredMember self = configured.stream()
                 .filter(member -> member.id().equals(id))
                 .findFirst()
+                .or(config.cluster()::self)
                 .orElseGet(() -> alone(config));
         List<ConfiguredMember> founders = configured.isEmpty() ? List.of(self) : configured;
         return new Membership(

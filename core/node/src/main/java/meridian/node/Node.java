@@ -23,12 +23,14 @@ import meridian.access.AuditTrail;
 import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
 import meridian.base.DiskReserve;
+import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Job;
 import meridian.cluster.JobScheduler;
 import meridian.cluster.Site;
+import meridian.component.BackupSources;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
@@ -38,6 +40,7 @@ import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
+import meridian.component.PendingRestore;
 import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
@@ -57,6 +60,7 @@ import meridian.server.Refusal;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
 import meridian.server.Watchdog;
+import meridian.server.encryption.EncryptionConfig;
 import meridian.store.GroupControl;
 import meridian.store.ReplicatedStore;
 import meridian.store.Store;
@@ -126,7 +130,7 @@ public final class Node implements AutoCloseable {
                 ? Math.max(EVENT_LOOPS_MIN, Runtime.getRuntime().availableProcessors())
                 : config.node().eventLoops();
         EventLoops loops = keep(EventLoops.start(threads, EventLoops.Io.AUTO));
-        TransportConfig links = transportConfig();
+        TransportConfig links = transportConfig(folder.encryption());
         NettyTransport transport = keep(PortOwner.claim(
                 "peer.listen",
                 config.peer().port().listen(),
@@ -145,6 +149,7 @@ public final class Node implements AutoCloseable {
                 keep(new JobScheduler(metrics.registry(), ports.randomness())),
                 fatal);
         this.context = context;
+        offerDataProtection(context, folder.encryption());
         context.offer(NettyTransport.class, transport);
         context.offer(TransportSecurity.class, links.security());
         context.offer(
@@ -239,6 +244,22 @@ public final class Node implements AutoCloseable {
         folder.announce(config.client().url());
     }
 
+    private void offerDataProtection(NodeContext context, Encryption encryption) throws InterruptedException {
+        context.offer(Encryption.class, encryption);
+        if (config.encryption().isPresent()) {
+            context.offer(EncryptionConfig.class, config.encryption().get());
+            add("encryption", new EncryptionStatus(config.node(), encryption));
+        }
+        context.offer(
+                PendingRestore.class,
+                new PendingRestore(ports.disk(), config.node().data()));
+        context.offer(
+                BackupSources.class,
+                () -> running.values().stream()
+                        .flatMap(each -> each.backupSource().stream())
+                        .toList());
+    }
+
     /** What the node and its components provide. */
     public NodeContext context() {
         return Objects.requireNonNull(context, "set by start");
@@ -305,8 +326,8 @@ public final class Node implements AutoCloseable {
     /** @param known with the clock used for timestamps */
     private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
             throws InterruptedException {
-        StoreMachine machine =
-                keep(StoreMachine.open(folder.store(), config.store().storage(), known.disk()));
+        StoreMachine machine = keep(
+                StoreMachine.open(folder.store(), config.store().storage().with(folder.encryption()), known.disk()));
         RatisReplicator replicator = keep(RatisReplicator.open(
                 raftConfig(folder), transport, machine, known.clock(), known.ticker(), known.disk(), fatal));
         return keep(ReplicatedStore.open(
@@ -332,7 +353,7 @@ public final class Node implements AutoCloseable {
         }));
     }
 
-    private TransportConfig transportConfig() {
+    private TransportConfig transportConfig(Encryption encryption) {
         TransportSecurity security = config.peer()
                 .port()
                 .tls()
@@ -343,7 +364,8 @@ public final class Node implements AutoCloseable {
                 .orElseGet(TransportSecurity.PlainText::new);
         return new TransportConfig(
                 config.node().id(),
-                config.cluster().name(),
+                // A node with another data key could not read the log, so the handshake must reject it.
+                config.cluster().name() + (encryption.isEnabled() ? " with data key " + encryption.keyId() : ""),
                 config.peer().port().listen(),
                 security,
                 config.peer().limits(),

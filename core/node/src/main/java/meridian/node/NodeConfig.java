@@ -12,6 +12,8 @@ import java.util.function.Function;
 import meridian.access.AccessConfig;
 import meridian.access.AuditConfig;
 import meridian.base.Address;
+import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.component.ClientPort;
@@ -22,6 +24,7 @@ import meridian.server.PortConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.encryption.EncryptionConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 
@@ -39,6 +42,7 @@ public record NodeConfig(
         List<ConfiguredComponent<?>> components,
         Store store,
         AccessConfig access,
+        Optional<EncryptionConfig> encryption,
         AuditConfig audit,
         Raft raft,
         Links links,
@@ -54,9 +58,14 @@ public record NodeConfig(
                         : metrics.exposure("metrics.listen", "client.tls");
         new Checks()
                 .unless(
-                        ids.isEmpty() || ids.contains(node.id()),
+                        ids.isEmpty()
+                                || ids.contains(node.id())
+                                || cluster.self().isPresent(),
                         "cluster.members: it lists " + ids + ", but not node.id '" + node.id()
                                 + "': add this node or correct node.id")
+                .unless(
+                        cluster.self().stream().allMatch(self -> self.id().equals(node.id())),
+                        "cluster.self.id: it must equal node.id")
                 .unless(exposure.isEmpty(), exposure.orElse(""))
                 .done();
     }
@@ -73,6 +82,11 @@ public record NodeConfig(
     /** The client port, which cluster members and commands also know. */
     public PortConfig client() {
         return clientPort(components).port();
+    }
+
+    /** @throws meridian.server.Refusal if a key is wrong or missing */
+    public Encryption unlock(Disk disk) {
+        return encryption.map(keys -> keys.unlock(disk)).orElse(Encryption.NONE);
     }
 
     public List<Component<?>> componentTypes() {
@@ -127,7 +141,8 @@ public record NodeConfig(
             boolean allowInsecure) {}
 
     /** @param members the initial members of a new cluster; empty for this node alone */
-    public record Cluster(String name, List<ConfiguredMember> members, Duration deadAfter) {
+    public record Cluster(
+            String name, List<ConfiguredMember> members, Optional<ConfiguredMember> self, Duration deadAfter) {
         public Cluster {
             members = List.copyOf(members);
             requireDistinct(members, "id", ConfiguredMember::id);

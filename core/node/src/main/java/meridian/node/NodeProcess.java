@@ -96,12 +96,7 @@ public final class NodeProcess {
     }
 
     private void serve(Optional<Path> file, Environment ports) throws InterruptedException {
-        try (DataFolder folder = DataFolder.open(
-                        config.node().data(),
-                        config.cluster().name(),
-                        config.node().id(),
-                        ports.disk(),
-                        ports.randomness());
+        try (DataFolder folder = DataFolder.open(config, ports);
                 Logs _ = Logs.open(folder.logFile(), config.log(), console)) {
             LOG.info(
                     "node {} of cluster '{}' starts, Meridian {}, Java {}, process {}",

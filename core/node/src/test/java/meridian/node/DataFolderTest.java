@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
@@ -115,7 +116,7 @@ class DataFolderTest {
 
     @Test
     void a_folder_of_a_later_version_is_refused() {
-        disk.replace(folder.resolve("identity.json"), "{\"format\":2}".getBytes(StandardCharsets.UTF_8));
+        disk.replace(folder.resolve("identity.json"), "{\"format\":3}".getBytes(StandardCharsets.UTF_8));
 
         assertThatThrownBy(() -> open("meridian", N1))
                 .isInstanceOf(Refusal.class)
@@ -137,6 +138,6 @@ class DataFolderTest {
     }
 
     private DataFolder open(String cluster, NodeId node) {
-        return DataFolder.open(folder, cluster, node, disk, randomness);
+        return DataFolder.open(folder, cluster, node, Encryption.NONE, disk, randomness);
     }
 }

@@ -11,17 +11,17 @@ import java.util.Objects;
  * A memory limit for the buffers of all connections of a port. At the limit it closes those that have held theirs the
  * longest, so clients that send or read slowly cannot displace the others.
  */
-final class ConnectionBuffers {
+public final class ConnectionBuffers {
     private final long bytesMax;
     private final LinkedHashMap<Channel, Long> held = new LinkedHashMap<>();
     private long bytes;
 
-    ConnectionBuffers(long bytesMax) {
+    public ConnectionBuffers(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
     /** Sets the total that the channel holds. */
-    void hold(Channel channel, long amount) {
+    public void hold(Channel channel, long amount) {
         List<Channel> evicted = new ArrayList<>();
         synchronized (this) {
             bytes += amount

@@ -1,14 +1,23 @@
 package meridian.server;
 
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
@@ -16,14 +25,21 @@ import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +76,9 @@ public final class EventLoops implements AutoCloseable {
             Class<? extends ServerSocketChannel> server,
             Supplier<SocketChannel> client,
             Supplier<DatagramChannel> datagrams,
+            Supplier<ServerChannel> unixServer,
+            Supplier<Channel> unixClient,
+            Function<String, SocketAddress> unixAddress,
             @Nullable ChannelOption<Integer> userTimeout) {
         static Kernel of(Io io) {
             return switch (io) {
@@ -82,6 +101,9 @@ public final class EventLoops implements AutoCloseable {
                     EpollServerSocketChannel.class,
                     EpollSocketChannel::new,
                     EpollDatagramChannel::new,
+                    EpollServerDomainSocketChannel::new,
+                    EpollDomainSocketChannel::new,
+                    DomainSocketAddress::new,
                     EpollChannelOption.TCP_USER_TIMEOUT);
         }
 
@@ -91,6 +113,9 @@ public final class EventLoops implements AutoCloseable {
                     NioServerSocketChannel.class,
                     NioSocketChannel::new,
                     NioDatagramChannel::new,
+                    NioServerDomainSocketChannel::new,
+                    NioDomainSocketChannel::new,
+                    UnixDomainSocketAddress::of,
                     null);
         }
     }
@@ -135,6 +160,28 @@ public final class EventLoops implements AutoCloseable {
 
     public SocketChannel newClient() {
         return kernel.client.get();
+    }
+
+    /** Listens on a Unix domain socket. Accepted channels do not read until they are told to. */
+    public ChannelFuture listen(Path socket, ChannelHandler connection) {
+        ChannelFactory<ServerChannel> channels = kernel.unixServer::get;
+        return new ServerBootstrap()
+                .group(group)
+                .channelFactory(channels)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childHandler(connection)
+                .bind(kernel.unixAddress.apply(socket.toString()));
+    }
+
+    /** Connects to a Unix domain socket. */
+    public ChannelFuture connect(Path socket, EventLoop loop, ChannelHandler handler) {
+        ChannelFactory<Channel> channels = kernel.unixClient::get;
+        return new Bootstrap()
+                .group(loop)
+                .channelFactory(channels)
+                .disableResolver()
+                .handler(handler)
+                .connect(kernel.unixAddress.apply(socket.toString()));
     }
 
     public DatagramChannel newDatagrams() {

@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Address;
@@ -107,12 +106,24 @@ public final class Listener implements AutoCloseable {
     /** Binds the port of a configuration section's keys {@code listen} and {@code tls}, as soon as it is free. */
     public static Listener bindOrRetry(
             Sockets sockets, String section, PortConfig port, int connectionsMax, Disk disk) {
+        return bindOrRetry(sockets, section, port, connectionsMax, disk, Optional.empty());
+    }
+
+    /** @param datagrams for the same port with UDP; must be sharable */
+    public static Listener bindOrRetry(
+            Sockets sockets,
+            String section,
+            PortConfig port,
+            int connectionsMax,
+            Disk disk,
+            Optional<ChannelHandler> datagrams) {
         Listener listener = new Listener(
                 sockets,
                 section + ".listen",
                 port.listen(),
                 port.tls().map(files -> files.open(section + ".tls", disk, Listener::sslContext)),
                 connectionsMax);
+        listener.datagrams = datagrams;
         return listener.bindOrRetry();
     }
 
@@ -198,7 +209,12 @@ public final class Listener implements AutoCloseable {
     }
 
     /** @param next adds the protocol's handlers to each connection, on its event loop */
-    public synchronized void accept(Consumer<Client> next) {
+    public void accept(Consumer<Client> next) {
+        acceptBeforeTls(client -> startTls(client, next));
+    }
+
+    /** For a protocol that begins in plaintext. It must call {@link #startTls} before it reads. */
+    public synchronized void acceptBeforeTls(Consumer<Client> next) {
         handler = next;
         if (server != null) {
             server.config().setAutoRead(true);
@@ -209,25 +225,37 @@ public final class Listener implements AutoCloseable {
         ConnectionLimit.Connection slot = limit.admit(channel);
         if (slot == null) {
             channel.close();
-        } else if (tls.isEmpty()) {
-            Objects.requireNonNull(handler).accept(new Client(channel, Optional.empty(), slot));
         } else {
-            SslHandler ssl = tls.get().current().newHandler(channel.alloc());
-            channel.pipeline().addLast(ssl, new Handshake(() -> new Client(channel, certificateName(ssl), slot)));
+            Objects.requireNonNull(handler).accept(new Client(channel, Optional.empty(), slot));
         }
     }
 
-    private final class Handshake extends ChannelInboundHandlerAdapter {
-        private final Supplier<Client> client;
+    /** @param next is called after the handshake, or at once if the port has no TLS */
+    public void startTls(Client client, Consumer<Client> next) {
+        if (tls.isEmpty()) {
+            next.accept(client);
+        } else {
+            SslHandler ssl = tls.get().current().newHandler(client.channel.alloc());
+            client.channel
+                    .pipeline()
+                    .addLast(
+                            ssl,
+                            new Handshake(
+                                    () -> next.accept(new Client(client.channel, certificateName(ssl), client.slot))));
+        }
+    }
 
-        Handshake(Supplier<Client> client) {
-            this.client = client;
+    private static final class Handshake extends ChannelInboundHandlerAdapter {
+        private final Runnable completed;
+
+        Handshake(Runnable completed) {
+            this.completed = completed;
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
-                Objects.requireNonNull(handler).accept(client.get());
+                completed.run();
                 context.pipeline().remove(this);
             }
         }
@@ -267,6 +295,7 @@ public final class Listener implements AutoCloseable {
     /** Releases the port, and keeps the connections. */
     public synchronized void unbind() {
         closed.countDown();
+        bindError = Optional.empty();
         if (server != null) {
             server.close().awaitUninterruptibly();
         }

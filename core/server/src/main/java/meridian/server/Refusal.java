@@ -5,10 +5,16 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import meridian.base.Disk;
 
-/** A startup error, with a message that gives the operator the cause and the remedy. */
+/** A refused start or operation, with a message that gives the operator the cause and the remedy. */
 public final class Refusal extends RuntimeException {
     public Refusal(String message) {
         super(message);
+    }
+
+    public static void unless(boolean holds, String message) {
+        if (!holds) {
+            throw new Refusal(message);
+        }
     }
 
     /**

@@ -8,12 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.base.Backoff;
 import meridian.base.Environment;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +28,7 @@ public final class Supervisor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final List<String> DIE_WITH_PARENT = List.of("setpriv", "--pdeathsig", "KILL");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
+    private static final long LAST_LINES_MILLIS = 200;
 
     // In polls, not in time: a node that was suspended itself must not blame its child.
     private static final int UNRESPONSIVE_POLLS = 7;
@@ -47,6 +50,7 @@ public final class Supervisor implements AutoCloseable {
     private volatile String lastLogLine = "";
     private volatile boolean restarting;
     private int failures;
+    private CompletableFuture<Boolean> logEnded = CompletableFuture.completedFuture(true);
 
     /**
      * @param name for the log and the threads
@@ -59,6 +63,13 @@ public final class Supervisor implements AutoCloseable {
     public interface Program {
         /** Called before each start. It may wait until the program can be started. */
         List<String> command() throws InterruptedException;
+
+        /** A program that overrides this must itself ensure that the process exits with the node. */
+        default ProcessBuilder builder(List<String> command) throws InterruptedException {
+            List<String> line = new ArrayList<>(canDieWithParent() ? DIE_WITH_PARENT : List.of());
+            line.addAll(command);
+            return new ProcessBuilder(line);
+        }
 
         /** Returns when the process is ready. Its standard input and output belong to the program. */
         Instance awaitReady(Process process) throws InterruptedException, ExecutionException;
@@ -117,6 +128,11 @@ public final class Supervisor implements AutoCloseable {
         restarting = true;
     }
 
+    /** Before the owner stops the process in its own way: the exit is then no failure, and there is no restart. */
+    public void expectExit() {
+        closed.countDown();
+    }
+
     private void run() {
         Backoff backoff = new Backoff(
                 settings.pollInterval.multipliedBy(2), settings.pollInterval.multipliedBy(30), ports.randomness());
@@ -151,13 +167,26 @@ public final class Supervisor implements AutoCloseable {
             try (Instance instance = program.awaitReady(process)) {
                 return monitor(process, instance);
             } finally {
-                process.destroyForcibly().onExit().join();
+                // Unlike the process, its handle leaves the streams open.
+                process.toHandle().destroyForcibly();
+                awaitLastLines();
+                awaitExit(process.destroyForcibly(), Duration.ofNanos(Long.MAX_VALUE));
             }
         } catch (IOException | RuntimeException e) {
             return String.valueOf(e.getMessage());
         } catch (ExecutionException e) {
             return withLastLogLine(String.valueOf(
                     e.getCause() == null ? e.getMessage() : e.getCause().getMessage()));
+        }
+    }
+
+    /** Ignores interrupts. {@code onExit} is no substitute: it can stall while a child of the process keeps its output open. */
+    public static void awaitExit(Process process, Duration timeout) {
+        try {
+            process.waitFor(timeout);
+        } catch (InterruptedException _) {
+            awaitExit(process, timeout);
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -176,11 +205,12 @@ public final class Supervisor implements AutoCloseable {
     }
 
     private Process launch(List<String> command) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(canDieWithParent() ? DIE_WITH_PARENT : List.of());
-        line.addAll(command);
-        Process process = new ProcessBuilder(line).start();
+        Process process = program.builder(command).start();
         lastLogLine = "";
-        Thread.ofPlatform().name(settings.name + "-log").daemon().start(() -> copyLog(process));
+        logEnded = CompletableFuture.runAsync(
+                        () -> copyLog(process),
+                        Thread.ofPlatform().name(settings.name + "-log").daemon()::start)
+                .handle((_, _) -> true);
         LOG.info("Started process {}: pid={}", settings.name, process.pid());
         return process;
     }
@@ -189,21 +219,44 @@ public final class Supervisor implements AutoCloseable {
         try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
             long minuteStart = ports.ticker().nanos();
             int count = 0;
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            for (String line = readLine(lines); line != null; line = readLine(lines)) {
                 if (ports.ticker().since(minuteStart).toMinutes() > 0) {
                     minuteStart = ports.ticker().nanos();
                     count = 0;
                 }
-                String brief = line.substring(0, Math.min(line.length(), LOG_LINE_LENGTH_MAX));
-                if (program.log(brief) && ++count <= LOG_LINES_PER_MINUTE) {
-                    LOG.warn(
-                            "{}: {}", settings.name, count < LOG_LINES_PER_MINUTE ? brief : "(more lines are dropped)");
+                if (program.log(line) && ++count <= LOG_LINES_PER_MINUTE) {
+                    LOG.warn("{}: {}", settings.name, count < LOG_LINES_PER_MINUTE ? line : "(more lines are dropped)");
                 }
-                lastLogLine = line.startsWith("\t") ? lastLogLine : brief;
+                lastLogLine = line.startsWith("\t") ? lastLogLine : line;
+                // The rest of a long line is dropped.
+                String rest = line;
+                while (rest != null && rest.length() == LOG_LINE_LENGTH_MAX) {
+                    rest = readLine(lines);
+                }
             }
         } catch (IOException _) {
             // The process has exited.
         }
+    }
+
+    /** Returns a long line in pieces. */
+    private static @Nullable String readLine(BufferedReader output) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = output.read(); next != '\n'; next = output.read()) {
+            if (next < 0) {
+                return line.isEmpty() ? null : line.toString();
+            }
+            if (line.append((char) next).length() == LOG_LINE_LENGTH_MAX) {
+                break;
+            }
+        }
+        return line.toString();
+    }
+
+    /** A child of the process may keep the stream open. */
+    private void awaitLastLines() {
+        logEnded.completeOnTimeout(true, LAST_LINES_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private String monitor(Process process, Instance instance) throws InterruptedException {
@@ -230,6 +283,7 @@ public final class Supervisor implements AutoCloseable {
     }
 
     private String withLastLogLine(String error) {
+        awaitLastLines();
         return lastLogLine.isEmpty() ? error : error + " (last logged: " + lastLogLine + ")";
     }
 

@@ -2,6 +2,7 @@ package meridian.server;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,6 +12,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,25 @@ public final class Watchdog implements AutoCloseable {
             Thread.ofPlatform().name("watchdog").daemon().factory());
 
     private record Probe(
-            String component, String name, ExecutorService executor, Runnable whileStuck, AtomicInteger pendingPolls) {
+            String component,
+            String name,
+            ExecutorService executor,
+            Runnable whileStuck,
+            AtomicInteger pendingPolls,
+            AtomicReference<@Nullable Thread> lastThread) {
+        void respond() {
+            lastThread.set(Thread.currentThread());
+            pendingPolls.set(0);
+        }
+
+        Throwable stack() {
+            Throwable stack = new Throwable("its stack");
+            stack.setStackTrace(Optional.ofNullable(lastThread.get())
+                    .map(Thread::getStackTrace)
+                    .orElse(new StackTraceElement[0]));
+            return stack;
+        }
+
         boolean isStuck() {
             return pendingPolls.get() > STUCK_POLLS;
         }
@@ -44,7 +65,7 @@ public final class Watchdog implements AutoCloseable {
 
     /** @param whileStuck is called at each poll, and must not block */
     public void watch(String component, String name, ExecutorService executor, Runnable whileStuck) {
-        probes.add(new Probe(component, name, executor, whileStuck, new AtomicInteger()));
+        probes.add(new Probe(component, name, executor, whileStuck, new AtomicInteger(), new AtomicReference<>()));
     }
 
     private void poll(Probe probe) {
@@ -53,10 +74,10 @@ public final class Watchdog implements AutoCloseable {
             if (probe.executor.isShutdown()) {
                 probes.remove(probe);
             } else if (polls == 0) {
-                probe.executor.execute(() -> probe.pendingPolls.set(0));
+                probe.executor.execute(probe::respond);
             } else if (polls >= STUCK_POLLS) {
                 if (polls == STUCK_POLLS) {
-                    LOG.error("Thread {} of {} is stuck", probe.name, probe.component);
+                    LOG.error("Thread {} of {} is stuck", probe.name, probe.component, probe.stack());
                 }
                 probe.whileStuck.run();
             }

@@ -7,9 +7,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
+import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.component.Component;
+import meridian.server.encryption.Keyring;
+import meridian.server.encryption.MasterKeys;
 import meridian.testkit.FreePorts;
 
 /** Writes the configuration files of a new {@link TestCluster} into a temporary folder, and starts it. */
@@ -27,6 +32,7 @@ public final class ClusterBuilder {
     private final List<String> regions;
     private final List<Component<?>> components = new ArrayList<>();
     private String settings = "{}";
+    private boolean encrypted;
 
     ClusterBuilder(List<String> regions) {
         this.regions = regions;
@@ -48,11 +54,32 @@ public final class ClusterBuilder {
         return this;
     }
 
+    /** Turns on encryption at rest, with the files {@code master.key} and {@code keyring} in the cluster's home. */
+    public ClusterBuilder encrypted() {
+        encrypted = true;
+        return this;
+    }
+
+    private static void encrypt(Path home, List<ObjectNode> files) throws IOException {
+        Path key = Files.writeString(
+                home.resolve("master.key"),
+                HexFormat.of().formatHex(Machine.randomness().nextBytes(Encryption.KEY_BYTES)));
+        Path keyring = Files.write(
+                home.resolve("keyring"),
+                Keyring.generate(new MasterKeys(Optional.of(key), Optional.empty()), Machine.disk())
+                        .encode());
+        files.forEach(file ->
+                file.putObject("encryption").put("key-file", key.toString()).put("keyring", keyring.toString()));
+    }
+
     /** Returns when all nodes are ready. */
     public TestCluster start() {
         try {
             Path home = Files.createTempDirectory("meridian-cluster");
             List<ObjectNode> files = files();
+            if (encrypted) {
+                encrypt(home, files);
+            }
             for (int node = 0; node < files.size(); node++) {
                 Machine.disk()
                         .replace(

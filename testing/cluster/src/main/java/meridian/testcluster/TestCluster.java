@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -140,6 +141,15 @@ public final class TestCluster implements AutoCloseable {
 
     public Path dataFolder(int node) {
         return home.resolve(DATA).resolve("n" + (node + 1));
+    }
+
+    /** The files below {@link #home} that contain an ASCII text. Stop the nodes first. */
+    public List<Path> filesContaining(String text) {
+        Disk disk = Machine.disk();
+        return disk.walk(home).stream()
+                .filter(file -> new String(disk.read(file), StandardCharsets.ISO_8859_1).contains(text))
+                .map(home::relativize)
+                .toList();
     }
 
     /** The port of a configuration section's {@code listen} key, such as {@code client} or {@code metrics}. */

@@ -23,8 +23,7 @@ record TestNode(NodeConfig config, DataFolder folder, Node node) implements Auto
             throws InterruptedException {
         String yaml = new String(Machine.disk().read(file), StandardCharsets.UTF_8);
         NodeConfig config = NodeConfig.read(yaml, file.resolveSibling(""), components);
-        DataFolder folder = DataFolder.open(
-                config.node().data(), config.cluster().name(), config.node().id(), ports.disk(), ports.randomness());
+        DataFolder folder = DataFolder.open(config, ports);
         try {
             return new TestNode(config, folder, Node.start(config, Optional.of(file), folder, ports, fatal));
         } catch (RuntimeException | InterruptedException e) {

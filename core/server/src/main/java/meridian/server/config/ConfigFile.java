@@ -20,6 +20,9 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -31,6 +34,7 @@ import org.yaml.snakeyaml.nodes.Tag;
 /** One group of keys in a YAML file. A value may contain {@code ${env:NAME}} if the reader supplies the environment. */
 public final class ConfigFile implements Fields {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
+    private static final int UNTRUSTED_LENGTH_MAX = 64 << 10;
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
 
     private final Path folder;
@@ -79,6 +83,24 @@ public final class ConfigFile implements Fields {
         return value;
     }
 
+    /** As above for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
+    public static <T> T readUntrusted(String yaml, Part<T> part) {
+        if (yaml.length() > UNTRUSTED_LENGTH_MAX) {
+            throw invalid(null, "the file is larger than 64 KiB");
+        }
+        parse(yaml);
+        for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(yaml))) {
+            if (event instanceof AliasEvent) {
+                throw invalid(event.getStartMark(), "YAML aliases are not supported");
+            }
+        }
+        return read(yaml, Path.of(""), part);
+    }
+
+    private static InvalidConfigException invalid(@Nullable Mark mark, String message) {
+        return new InvalidConfigException(List.of(new Problem(line(mark), message)));
+    }
+
     /** Whether the text sets the key of a group. It must be parsable. */
     public static boolean sets(String yaml, String group, String key) {
         return entry(parse(yaml), group).flatMap(inner -> entry(inner, key)).isPresent();
@@ -98,8 +120,9 @@ public final class ConfigFile implements Fields {
             Node root = new Yaml(new LoaderOptions()).compose(new StringReader(yaml));
             return root == null ? NOTHING : root;
         } catch (MarkedYAMLException e) {
-            throw new InvalidConfigException(
-                    List.of(new Problem(line(e.getProblemMark()), "this is not YAML: " + e.getProblem())));
+            throw invalid(e.getProblemMark(), "this is not YAML: " + e.getProblem());
+        } catch (YAMLException e) {
+            throw invalid(null, "this is not YAML: " + e.getMessage());
         }
     }
 

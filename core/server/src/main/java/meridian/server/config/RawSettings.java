@@ -38,6 +38,14 @@ public record RawSettings(String text, int line) {
         return found;
     }
 
+    /** The line of a key's value, or else of the nearest group that contains it. */
+    public static int lineOf(Map<String, RawSettings> values, String path) {
+        RawSettings value = values.get(path);
+        return value != null
+                ? value.line
+                : path.contains(".") ? lineOf(values, path.substring(0, path.lastIndexOf('.'))) : 1;
+    }
+
     /** The keys whose values differ between two such files, secrets too. */
     public static List<String> changed(String before, String after) {
         Yaml yaml = new Yaml(new LoaderOptions());

@@ -1,0 +1,69 @@
+package meridian.component;
+
+import java.util.Iterator;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A component's part in backups. Its data consists of items, such as topics, and each item is a sequence of records. Runs of records
+ * that the previous backup has are not uploaded again, so their order should be stable.
+ *
+ * <p>One node calls these methods for the whole cluster, on a thread that may block. A component that keeps everything in
+ * {@link NodeContext#state} needs none of this.
+ */
+public interface BackupSource {
+    /** What an item is, such as {@code topic}. It is stored in backups and must never change. */
+    String kind();
+
+    /** Writes all items, or throws. It must not start a component that was never used. */
+    void backUp(Items items) throws InterruptedException, ExecutionException;
+
+    /** Whether a restore under this name would overwrite data. Throws a refusal if no item can have the name. */
+    boolean exists(String name) throws InterruptedException, ExecutionException;
+
+    /**
+     * Creates an item in the running cluster. After a failure it is called again, possibly on another node, and has to cope with the
+     * part that is already there.
+     *
+     * @param name may differ from the name in the backup
+     */
+    void restore(String name, Iterator<byte[]> records) throws InterruptedException, ExecutionException;
+
+    /** The next records, up to and without an empty one. */
+    static Stream<byte[]> untilEmpty(Iterator<byte[]> records) {
+        return Stream.iterate(records.next(), record -> record.length > 0, _ -> records.next());
+    }
+
+    /** Receives the items of one component. */
+    interface Items {
+        /** The item is as of now. It is left out of the backup unless it is finished. */
+        Item begin(String name);
+
+        /** Records an item whose owner has turned its backups off. */
+        void exclude(String name, String reason);
+    }
+
+    /** An item that is being written. */
+    interface Item extends Records {
+        /** @param summary for {@code backup show}, such as {@code 12 keys} */
+        void finish(String summary);
+    }
+
+    /** Receives records. Its methods block to limit the rate. */
+    interface Records {
+        /** A record is held in memory, so split large data into records of about 1 MiB. */
+        void write(byte[] record);
+
+        /** Ends the records that {@link #untilEmpty} reads. */
+        default void writeEmpty() {
+            write(new byte[0]);
+        }
+
+        /**
+         * Writes records that never change. {@code content} does not run if the previous backup has this identity. If it throws, none
+         * of its records are written.
+         */
+        void writeImmutable(String identity, Consumer<Records> content);
+    }
+}

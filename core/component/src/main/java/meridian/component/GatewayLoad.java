@@ -1,0 +1,42 @@
+package meridian.component;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import meridian.base.Address;
+
+/** The load of this node's gateway, for autoscaling. No method blocks. */
+public interface GatewayLoad {
+    /**
+     * Replaces the set of scaled services. The gateway measures their load, and holds their requests while they have no
+     * endpoints.
+     *
+     * @param onHold receives the service when it begins to hold requests; it must not block
+     */
+    void track(Set<String> services, Consumer<String> onHold);
+
+    /** Empty if the gateway lacks the service, or does not track it. */
+    Optional<Counters> counters(String service);
+
+    /** Whether a service still has this endpoint, or a request in flight to it. */
+    boolean uses(Address endpoint);
+
+    /**
+     * Totals since the measurement began.
+     *
+     * @param id differs for each measurement
+     * @param active the requests that are in flight or held now
+     * @param activeSeconds the integral of {@code active}
+     * @param forwarded requests that went to another region's gateway, and are counted there
+     * @param latencySeconds the sum over all responses
+     */
+    record Counters(
+            long id,
+            double seconds,
+            int active,
+            double activeSeconds,
+            long requests,
+            long forwarded,
+            long responses,
+            double latencySeconds) {}
+}

@@ -1,0 +1,4 @@
+package meridian.component;
+
+/** A header of a message. */
+public record Header(String name, String value) {}

@@ -1,0 +1,190 @@
+package meridian.server;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import org.jspecify.annotations.Nullable;
+
+/** A blocking JSON client of an {@link HttpEndpoint}. It follows no redirects, and starts no thread before its first request. */
+public final class EndpointClient implements AutoCloseable {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int RESPONSE_BYTES_MAX = 4 << 20;
+    private static final int ERROR_LENGTH_MAX = 300;
+
+    private final HttpEndpoint endpoint;
+    private final Disk disk;
+    private @Nullable HttpClient client;
+
+    /** A response with a status other than 2xx. */
+    public static final class StatusException extends IOException {
+        private final int status;
+
+        private StatusException(int status, String message) {
+            super("status " + status + (message.isEmpty() ? "" : ": ")
+                    + message.substring(0, Math.min(message.length(), ERROR_LENGTH_MAX)));
+            this.status = status;
+        }
+
+        public int status() {
+            return status;
+        }
+    }
+
+    public EndpointClient(HttpEndpoint endpoint, Disk disk) {
+        this.endpoint = endpoint;
+        this.disk = disk;
+    }
+
+    /** @param path with its query; it is appended to the endpoint's URL */
+    public JsonNode get(String path, Duration timeout) throws IOException, InterruptedException {
+        return exchange(request(path), timeout);
+    }
+
+    /** The body of a {@code PATCH} is a JSON merge patch. */
+    public void send(String method, String path, Object body, Duration timeout)
+            throws IOException, InterruptedException {
+        exchange(
+                request(path)
+                        .header(
+                                "Content-Type",
+                                method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
+                        .method(method, HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body))),
+                timeout);
+    }
+
+    /** Reads one JSON value per line until the response ends, and fails if that takes longer than the timeout. */
+    public void stream(String path, Duration timeout, Consumer<JsonNode> listener)
+            throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response =
+                client().send(request(path).timeout(timeout).build(), BodyHandlers.ofLines());
+        try (Stream<String> lines = response.body()) {
+            requireSuccess(response.statusCode(), "");
+            CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(lines::close);
+            lines.map(EndpointClient::parse).forEach(listener);
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private HttpRequest.Builder request(String path) throws IOException {
+        String base = endpoint.url().toString();
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create((path.startsWith("/") ? base.replaceFirst("/$", "") : base) + path))
+                .header("Accept", "application/json");
+        if (endpoint.tokenFile().isPresent()) {
+            String token = read(endpoint.tokenFile().get()).toUtf8().strip();
+            // The JDK's own error would quote the token.
+            if (!token.matches("[!-~]+")) {
+                throw new IOException("the token file must contain one word");
+            }
+            request.header("Authorization", "Bearer " + token);
+        }
+        return request;
+    }
+
+    private JsonNode exchange(HttpRequest.Builder request, Duration timeout) throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<String>> pending =
+                client().sendAsync(request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), RESPONSE_BYTES_MAX));
+        try {
+            HttpResponse<String> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            requireSuccess(response.statusCode(), response.body());
+            return parse(response.body());
+        } catch (ExecutionException e) {
+            throw new IOException(
+                    e.getCause() instanceof ConnectException
+                            ? "failed to connect to " + endpoint.url().getAuthority()
+                            : Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
+        } catch (TimeoutException _) {
+            throw new HttpTimeoutException("no response within " + timeout.toMillis() + " ms");
+        } finally {
+            pending.cancel(true);
+        }
+    }
+
+    private static void requireSuccess(int status, String body) throws StatusException {
+        if (status / 100 != 2) {
+            JsonNode json = parse(body);
+            throw new StatusException(
+                    status, json.path("message").asText(json.path("error").asText(body.strip())));
+        }
+    }
+
+    /** A missing node if the text is not JSON. */
+    private static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (JsonProcessingException _) {
+            return JSON.missingNode();
+        }
+    }
+
+    private synchronized HttpClient client() throws IOException {
+        if (client == null) {
+            HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+            if (endpoint.authorities().isPresent()) {
+                builder.sslContext(trusting(endpoint.authorities().get()));
+            }
+            client = builder.build();
+        }
+        return client;
+    }
+
+    private SSLContext trusting(Path file) throws IOException {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (X509Certificate each : new FileContents(Map.of(file, read(file))).certificates(file)) {
+                store.setCertificateEntry("authority-" + store.size(), each);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private Bytes read(Path file) throws IOException {
+        try {
+            return Bytes.wrap(disk.read(file));
+        } catch (UncheckedIOException e) {
+            throw new IOException("failed to read " + file, e);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        Optional.ofNullable(client).ifPresent(HttpClient::shutdownNow);
+    }
+}

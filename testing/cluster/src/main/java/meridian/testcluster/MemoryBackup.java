@@ -1,0 +1,80 @@
+package meridian.testcluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import meridian.component.BackupSource;
+import meridian.component.BackupSources;
+import meridian.component.NodeContext;
+
+/** One component's backup, kept in memory, for the tests of its {@link BackupSource}. */
+public final class MemoryBackup implements BackupSource.Items {
+    private final String kind;
+    private final Map<String, List<byte[]>> items = new TreeMap<>();
+    private Consumer<byte[]> onRecord = _ -> {};
+
+    public MemoryBackup(String kind) {
+        this.kind = kind;
+    }
+
+    /** Lets a test change data in the middle of the backup. */
+    public MemoryBackup onRecord(Consumer<byte[]> listener) {
+        onRecord = listener;
+        return this;
+    }
+
+    private BackupSource source(NodeContext node) {
+        return node.use(BackupSources.class).all().stream()
+                .filter(each -> each.kind().equals(kind))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public MemoryBackup take(NodeContext node) throws InterruptedException, ExecutionException {
+        source(node).backUp(this);
+        return this;
+    }
+
+    public void restore(NodeContext node, String item, String as) throws InterruptedException, ExecutionException {
+        source(node).restore(as, Objects.requireNonNull(items.get(item), item).iterator());
+    }
+
+    @Override
+    public BackupSource.Item begin(String name) {
+        return new Writer(name);
+    }
+
+    @Override
+    public void exclude(String name, String reason) {}
+
+    private final class Writer implements BackupSource.Item {
+        private final String name;
+        private final List<byte[]> records = new ArrayList<>();
+
+        Writer(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public void write(byte[] record) {
+            records.add(record);
+            onRecord.accept(record);
+        }
+
+        @Override
+        public void writeImmutable(String identity, Consumer<BackupSource.Records> content) {
+            Writer section = new Writer(identity);
+            content.accept(section);
+            records.addAll(section.records);
+        }
+
+        @Override
+        public void finish(String summary) {
+            items.put(name, records);
+        }
+    }
+}
