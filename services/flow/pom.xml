@@ -53,7 +53,22 @@
         </dependency>
         <dependency>
           <groupId>io.meridian</groupId>
+          <artifactId>meridian-postgres</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-zookeeper</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
           <artifactId>meridian-cache</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-autoscale</artifactId>
           <scope>test</scope>
         </dependency>
         <dependency>

@@ -18,6 +18,7 @@ import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
+import meridian.component.GatewayLoad;
 import meridian.component.HttpException;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
@@ -84,6 +85,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         AccessControl access = node.access();
         // Also without a gateway, since any node takes purges and is asked to confirm them.
         GatewayNode host = new GatewayNode(node);
+        node.offer(GatewayLoad.class, host.scaled());
         CacheOperations cache = CacheOperations.of(host);
         node.operations().handle(CacheOperations.PURGE, cache::purge);
         node.operations()

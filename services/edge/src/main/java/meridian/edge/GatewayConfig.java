@@ -15,6 +15,7 @@ import meridian.edge.service.DnsConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.edge.socket.LoopsConfig;
 import meridian.edge.telemetry.AccessLogConfig;
+import meridian.server.HttpEndpoint;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -34,6 +35,7 @@ public record GatewayConfig(
         Optional<AccessLogConfig> accessLog,
         Optional<Address> admin,
         DnsConfig dns,
+        HttpEndpoint kubernetes,
         LoopsConfig loops,
         CacheConfig cache,
         boolean tiers,
@@ -73,6 +75,11 @@ public record GatewayConfig(
                 fields.optional(
                         "admin", LOOPBACK, "The admin listener, for `./meridian edge top`, Prometheus and operators."),
                 fields.group("dns", DnsConfig::read, "DNS resolution of endpoint names."),
+                fields.optionalGroup(
+                                "kubernetes",
+                                HttpEndpoint::read,
+                                "The API server for discovery by kubernetes; by default that of the gateway's pod. Changes need a restart.")
+                        .orElse(HttpEndpoint.IN_CLUSTER),
                 fields.group("loops", LoopsConfig::read, "Event loops for all connections. Changes need a restart."),
                 fields.group(
                         "cache",

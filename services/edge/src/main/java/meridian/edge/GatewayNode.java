@@ -1,6 +1,7 @@
 package meridian.edge;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import meridian.cluster.Job;
 import meridian.component.NodeContext;
@@ -16,6 +17,7 @@ public final class GatewayNode {
     private final NodeContext node;
     private final Tiers tiers;
     private final PurgeLog purges;
+    private final ScaledServices scaled = new ScaledServices();
     private volatile Optional<Gateway> gateway = Optional.empty();
     private @Nullable Job refresh;
 
@@ -40,6 +42,7 @@ public final class GatewayNode {
             refresh.close();
         }
         tiers.serveWith(Optional.empty());
+        scaled.serve(Map.of());
         gateway = Optional.empty();
     }
 
@@ -53,6 +56,10 @@ public final class GatewayNode {
 
     Tiers tiers() {
         return tiers;
+    }
+
+    ScaledServices scaled() {
+        return scaled;
     }
 
     PurgeLog purges() {

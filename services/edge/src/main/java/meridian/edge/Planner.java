@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.base.Environment;
+import meridian.component.Subjects;
 import meridian.edge.guard.Guard;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ConfigSnapshot;
@@ -27,6 +28,7 @@ import meridian.edge.route.Router;
 import meridian.edge.service.Discovery;
 import meridian.edge.service.DnsResolver;
 import meridian.edge.service.EndpointResolver;
+import meridian.edge.service.KubernetesResolver;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceConfig;
 import meridian.edge.service.TlsConfig;
@@ -64,6 +66,8 @@ final class Planner implements AutoCloseable {
     private final GatewayMetrics metrics;
     private final CdnPlanner cdn;
     private final Optional<Tiers> tiers;
+    private final Optional<Subjects> subjects;
+    private final Optional<ScaledServices> scaled;
     private final Map<String, Service> services = new HashMap<>();
     private final Map<String, Secured> security = new HashMap<>();
     private final Map<Guarded, Guard> guards = new HashMap<>();
@@ -92,6 +96,8 @@ final class Planner implements AutoCloseable {
         this.metrics = new GatewayMetrics(context.metrics().registry());
         this.cdn = new CdnPlanner(context);
         this.tiers = context.node().map(GatewayNode::tiers);
+        this.subjects = context.node().flatMap(node -> node.context().find(Subjects.class));
+        this.scaled = context.node().map(GatewayNode::scaled);
         this.serving = first;
         this.guardPorts = meridian.edge.guard.Ports.of(
                 ports.clock(), ports.ticker(), ports.randomness(), ports.disk(), context.users());
@@ -99,10 +105,14 @@ final class Planner implements AutoCloseable {
         this.directories = new EnumMap<>(Discovery.By.class);
         directories.putAll(context.directories());
         directories.put(Discovery.By.DNS, names);
+        directories.put(Discovery.By.KUBERNETES, new KubernetesResolver(first.kubernetes(), context.ports()));
     }
 
     /** @throws IllegalArgumentException if a configured resource is unavailable */
     ConfigSnapshot snapshot(GatewayConfig config) {
+        if (subjects.isEmpty() && config.routes().stream().anyMatch(RouteConfig::isToSubject)) {
+            throw new IllegalArgumentException("a route to a subject needs a gateway in a node that has messaging");
+        }
         config.services().forEach(this::serve);
         awaitEndpoints(config);
         cdn.configure(config);
@@ -115,6 +125,7 @@ final class Planner implements AutoCloseable {
         }
         Map<String, Service> named = new HashMap<>(services);
         named.keySet().retainAll(config.services().keySet());
+        scaled.ifPresent(each -> each.serve(named));
         return new ConfigSnapshot(
                 config.http(),
                 new ForwardedHeaders(config.forwarded(), ports.randomness()),
@@ -128,6 +139,7 @@ final class Planner implements AutoCloseable {
                 cdn.builtIns(config),
                 cdn.cache(),
                 tiers.filter(_ -> config.tiers()),
+                subjects,
                 cdn.cacheName(),
                 config.listeners().keySet().stream()
                         .filter(name -> Objects.requireNonNull(

@@ -29,6 +29,9 @@ record ServiceDestinations(
 
     @Override
     public Optional<Visit> choose(Client client, List<Endpoint> tried) {
+        if (tried.isEmpty()) {
+            service.received(false);
+        }
         int origin = client.address().getAddress().hashCode();
         if (service.choose(origin, tried) instanceof Attempt attempt) {
             return Optional.of(new Stay(client, attempt, ticker.nanos()));

@@ -1,9 +1,13 @@
 package meridian.edge;
 
 import java.io.UncheckedIOException;
+import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.ComponentStatus;
@@ -23,12 +27,19 @@ import org.slf4j.LoggerFactory;
 final class StoredGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredGateway.class);
 
+    private static final Executor RETRY =
+            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread);
+
     private final String key;
     private final Path folder;
     private final GatewayContext context;
     private final KeyRangeWatcher keys;
     private @Nullable Gateway gateway;
     private boolean invalid;
+    private String bindError = "";
+
+    /** Counts changes of the key, and the closing. A retry is void after the next one. */
+    private long changes;
 
     /** @param folder the base of relative paths in the configuration */
     StoredGateway(Store store, String key, Path folder, GatewayContext context) {
@@ -39,7 +50,14 @@ final class StoredGateway implements AutoCloseable {
     }
 
     private synchronized void changed(List<KeyValue> found) {
-        Optional<KeyValue> value = found.stream().findFirst();
+        bindError = "";
+        apply(found.stream().findFirst(), ++changes);
+    }
+
+    private synchronized void apply(Optional<KeyValue> value, long change) {
+        if (change != changes) {
+            return;
+        }
         invalid = false;
         if (value.isEmpty()) {
             LOG.info("Key {} does not exist, so this node runs no gateway", key);
@@ -59,7 +77,16 @@ final class StoredGateway implements AutoCloseable {
                     value.get().modRevision());
         } catch (IllegalArgumentException | UncheckedIOException e) {
             invalid = true;
-            LOG.warn("Failed to apply the gateway configuration in key {}; nothing changed:\n{}", key, e.getMessage());
+            if (bindError.isEmpty()) {
+                LOG.warn(
+                        "Failed to apply the gateway configuration in key {}; nothing changed:\n{}",
+                        key,
+                        e.getMessage());
+            }
+            if (gateway == null && e.getCause() instanceof BindException) {
+                bindError = String.valueOf(e.getMessage());
+                RETRY.execute(() -> apply(value, change));
+            }
         }
     }
 
@@ -68,7 +95,7 @@ final class StoredGateway implements AutoCloseable {
         String error = "The configuration in the key of edge.key cannot be applied; node.log has the error";
         if (gateway == null) {
             return invalid
-                    ? new ComponentStatus(ComponentStatus.State.FAILED, error)
+                    ? new ComponentStatus(ComponentStatus.State.FAILED, bindError.isEmpty() ? error : bindError)
                     : new ComponentStatus(ComponentStatus.State.IDLE, "the key of edge.key does not exist");
         }
         ComponentStatus running = GatewayComponent.describe(gateway);
@@ -86,6 +113,7 @@ final class StoredGateway implements AutoCloseable {
     public void close() {
         keys.close();
         synchronized (this) {
+            changes++;
             closeGateway();
         }
     }

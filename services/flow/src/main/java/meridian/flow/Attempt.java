@@ -104,7 +104,8 @@ final class Attempt {
                         fence.epoch(),
                         Resources.folder(deployed.name()).toString(),
                         start,
-                        resources.config().transactionTimeout().toMillis()),
+                        resources.config().transactionTimeout().toMillis(),
+                        deployed.parallelism()),
                 state.checkpoint(deployed.name())
                         .get()
                         .map(WorkerApi.Checkpoint::pointer)

@@ -127,7 +127,7 @@ final class Deployer {
 
     private void save(String name, Optional<Deployment> before, Version version, boolean keepsState) {
         Deployment changed = before.orElseGet(
-                        () -> new Deployment(name, resources.randomId(), 0, Deployment.Goal.STOPPED, 0, 0, -1))
+                        () -> new Deployment(name, resources.randomId(), 0, Deployment.Goal.STOPPED, 0, 0, -1, 0))
                 .withVersion(version.number());
         state.update(txn -> {
             state.replace(txn, before, keepsState ? changed.with(Deployment.Goal.RUNNING) : changed.replayed(-1));

@@ -77,7 +77,7 @@ final class Execution implements Supervisor.Program {
         try {
             launch = next.prepare();
             log.add("Starting attempt " + next.number() + " of version "
-                    + deployed.version().number());
+                    + deployed.version().number() + " with parallelism " + deployed.parallelism());
             return workers.command(deployed.name());
         } catch (RuntimeException e) {
             fail(next, e);

@@ -36,6 +36,10 @@ final class FlowState {
         String name() {
             return deployment.name();
         }
+
+        int parallelism() {
+            return deployment.parallelism() > 0 ? deployment.parallelism() : pipeline.parallelism();
+        }
     }
 
     /** The newest attempt. Only its writes are accepted. */

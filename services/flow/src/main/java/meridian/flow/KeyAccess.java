@@ -10,7 +10,7 @@ import java.util.stream.Gatherers;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.component.CacheWriter;
+import meridian.component.CacheClient;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.pipeline.Input;
@@ -78,7 +78,7 @@ final class KeyAccess {
             return "the key exceeds " + KEY_LENGTH_MAX + " characters";
         }
         if (output instanceof Output.Cache(String prefix, Optional<Duration> ttl)) {
-            node.use(CacheWriter.class)
+            node.use(CacheClient.class)
                     .write(
                             caller,
                             entries.stream()

@@ -17,7 +17,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.component.Buckets;
-import meridian.component.CacheWriter;
+import meridian.component.CacheClient;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
@@ -94,7 +94,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                             case Output.Cache _ ->
                                 Optional.of("this node runs no cache")
                                         .filter(_ ->
-                                                node.find(CacheWriter.class).isEmpty());
+                                                node.find(CacheClient.class).isEmpty());
                             case Output.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
                             case Output.Topic _, Output.Files _ -> Optional.<String>empty();
                         })

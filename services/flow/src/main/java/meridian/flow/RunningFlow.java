@@ -19,6 +19,7 @@ import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
+import meridian.component.Pipelines;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
@@ -62,6 +63,7 @@ final class RunningFlow implements RunningComponent {
         this.statuses = new Statuses(node.cluster(), state, runners);
         node.offer(WorkerPackage.class, workers.installation());
         node.offer(Connections.class, state::connections);
+        node.offer(Pipelines.class, new Rescaler(state, statuses));
         Webhooks webhooks = new Webhooks(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()

@@ -64,8 +64,7 @@ final class Scheduler {
                 member -> member.site().region().equals(pipeline.version().home());
         List<ClusterMember> usable = node.cluster().members().stream()
                 .filter(member -> !member.draining()
-                        && !node.cluster().isDead(member.node())
-                        && member.liveness() != ClusterMember.Liveness.STOPPED
+                        && !node.cluster().isDown(member)
                         && capacities.getOrDefault(member.node(), 1) > 0)
                 .toList();
         Optional<ClusterMember> current = usable.stream()

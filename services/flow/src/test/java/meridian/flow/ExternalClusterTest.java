@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import meridian.testcluster.Http;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -27,6 +28,8 @@ class ExternalClusterTest {
         sinks: {sums: {from: sums, topic: sums}}
         """;
 
+    private static final String JOB_MANAGER = "entrypoint.StandaloneSessionClusterEntrypoint";
+
     private final int port = FreePorts.take(2);
     private final List<Process> processes = new ArrayList<>();
 
@@ -41,7 +44,7 @@ class ExternalClusterTest {
 
     @Test
     void the_same_file_gives_the_same_result_although_the_worker_is_killed() throws IOException {
-        startFlink();
+        startFlink("");
         flow.topics("events", "sums");
         produce(0, 150);
         flow.run(PIPELINE);
@@ -59,6 +62,29 @@ class ExternalClusterTest {
         assertThat(flow.awaitMessages("sums", 20).stream().skip(10)).containsExactlyElementsOf(external);
     }
 
+    @Test
+    void with_zookeeper_a_job_survives_the_loss_of_its_job_manager() throws IOException {
+        startFlink(
+                "high-availability: {type: zookeeper, storageDir: '%s', zookeeper: {quorum: '127.0.0.1:%d', client.session-timeout: 10s}}"
+                        .formatted(flow.cluster.home().resolve("ha").toUri(), flow.cluster.port(0, "zookeeper")));
+        flow.topics("events", "sums");
+        produce(0, 150);
+        flow.commands.done("flow run --cluster big " + flow.file(PIPELINE));
+        flow.awaitMessages("sums", 2);
+        String job = flow.commands.done("zk ls /flink/default/jobs").strip();
+        // Its worker would submit a new job.
+        String worker = Long.toString(flow.worker("windows").pid());
+        new ProcessBuilder("kill", "-STOP", worker).start().onExit().join();
+
+        processes.getFirst().destroyForcibly().onExit().join();
+        start(JOB_MANAGER);
+        produce(150, 330);
+
+        assertThat(flow.awaitMessages("sums", 5)).hasSize(5).doesNotHaveDuplicates();
+        assertThat(Http.get(port, "/jobs/" + job).body()).contains("\"state\":\"RUNNING\"");
+        flow.killWorker("windows");
+    }
+
     private void produce(int from, int to) {
         flow.produce(
                 "events",
@@ -67,9 +93,10 @@ class ExternalClusterTest {
                         .toArray(String[]::new));
     }
 
-    private void startFlink() throws IOException {
+    private void startFlink(String settings) throws IOException {
         Path home = flow.cluster.home();
-        Files.writeString(home.resolve("config.yaml"), """
+        Files.writeString(
+                home.resolve("config.yaml"), """
             rest: {address: 127.0.0.1, bind-address: 127.0.0.1, port: %d}
             jobmanager: {bind-host: 127.0.0.1, rpc: {address: 127.0.0.1, port: %d}}
             s3: {endpoint: "http://127.0.0.1:%d", region: us-east-1, path-style-access: true, access-key: meridian, secret-key: meridian}
@@ -80,24 +107,28 @@ class ExternalClusterTest {
               cpu.cores: 1
               memory: {task.heap.size: 256m, task.off-heap.size: 0m, managed.size: 256m, network.min: 64m, network.max: 64m, jvm-metaspace.size: 256m,
                 framework.heap.size: 128m, framework.off-heap.size: 128m, jvm-overhead.min: 192m, jvm-overhead.max: 192m}
-            """.formatted(port, port + 1, flow.cluster.port(0, "files")));
-        for (String main : List.of("entrypoint.StandaloneSessionClusterEntrypoint", "taskexecutor.TaskManagerRunner")) {
-            processes.add(new ProcessBuilder(
-                            System.getProperty("java.home") + "/bin/java",
-                            "@" + Pipelines.WORKERS.resolve("worker.options"),
-                            "-Xmx512m",
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-XX:AOTCache=" + Pipelines.WORKERS.resolve("worker.aot"),
-                            "-Djava.io.tmpdir=" + home,
-                            "-cp",
-                            Pipelines.classPath(),
-                            "org.apache.flink.runtime." + main,
-                            "--configDir",
-                            home.toString())
-                    .redirectErrorStream(true)
-                    .redirectOutput(new File("target/" + main + ".log"))
-                    .start());
-        }
+            """.formatted(port, port + 1, flow.cluster.port(0, "files")) + settings);
+        start(JOB_MANAGER);
+        start("taskexecutor.TaskManagerRunner");
+    }
+
+    private void start(String main) throws IOException {
+        Path home = flow.cluster.home();
+        processes.add(new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "@" + Pipelines.WORKERS.resolve("worker.options"),
+                        "-Xmx512m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-XX:AOTCache=" + Pipelines.WORKERS.resolve("worker.aot"),
+                        "-Djava.io.tmpdir=" + home,
+                        "-cp",
+                        Pipelines.classPath(),
+                        "org.apache.flink.runtime." + main,
+                        "--configDir",
+                        home.toString())
+                .redirectErrorStream(true)
+                .redirectOutput(new File("target/" + main + ".log"))
+                .start());
     }
 }

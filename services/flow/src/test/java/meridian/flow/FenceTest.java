@@ -34,7 +34,7 @@ class FenceTest {
     }
 
     private Deployment deploy(String name) {
-        return save(new Deployment(name, "id", 1, Deployment.Goal.RUNNING, 1, 1, -1));
+        return save(new Deployment(name, "id", 1, Deployment.Goal.RUNNING, 1, 1, -1, 0));
     }
 
     @Test

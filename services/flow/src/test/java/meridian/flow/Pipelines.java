@@ -20,6 +20,7 @@ import meridian.pipeline.Names;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
+import meridian.zookeeper.ZooKeeperComponent;
 
 /** One node with the workers of the launcher's build. */
 final class Pipelines implements AutoCloseable {
@@ -37,7 +38,7 @@ final class Pipelines implements AutoCloseable {
         this(TestCluster.ofSize(1)
                 .with(ClusterCommands.REQUIRED)
                 .with(DEPENDENCIES)
-                .with(new FlowComponent())
+                .with(new FlowComponent(), new ZooKeeperComponent())
                 .settings(settings(settings))
                 .start());
         commands.done("files mb s3://lake");
@@ -106,14 +107,18 @@ final class Pipelines implements AutoCloseable {
         commands.done("files cp " + file(content) + " s3://" + object);
     }
 
-    void killWorker(String pipeline) {
+    ProcessHandle worker(String pipeline) {
         // ProcessHandle truncates a long command line, but this option is near its beginning.
         String folder = cluster.dataFolder(0).resolve("flow").resolve(pipeline) + " ";
-        ProcessHandle worker = ProcessHandle.current()
+        return ProcessHandle.current()
                 .children()
                 .filter(each -> each.info().commandLine().orElse("").contains(folder))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    void killWorker(String pipeline) {
+        ProcessHandle worker = worker(pipeline);
         worker.destroyForcibly();
         worker.onExit().join();
     }

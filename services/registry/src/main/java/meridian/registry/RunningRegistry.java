@@ -90,7 +90,7 @@ final class RunningRegistry implements RunningComponent {
                 topology,
                 new Lookups(replica, topology, node.ports().randomness(), node.jobs()),
                 this::ready);
-        node.offer(ServiceDirectory.class, registry.lookups());
+        node.offer(ServiceDirectory.class, new LocalDirectory(registry));
         this.api = new ConsulApi(
                 registry, config.port(), config.http(), config.checks(), checks.runner(), requests("http"));
         DnsResponder responder = new DnsResponder(registry, config.dns(), locator, requests("dns"));

@@ -1,8 +1,6 @@
 package meridian.pipeline;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.StringReader;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -13,16 +11,10 @@ import meridian.base.Spelling;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.RawSettings;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.events.AliasEvent;
-import org.yaml.snakeyaml.events.Event;
 
 /** Parses a pipeline file, and finds the errors that need neither SQL nor the cluster. */
 public final class PipelineFile {
-    private static final int LENGTH_MAX = 64 << 10;
+
     private static final int TABLES_MAX = 64;
 
     private final Pipeline pipeline;
@@ -31,35 +23,17 @@ public final class PipelineFile {
     private final List<String> errors = new ArrayList<>();
 
     private PipelineFile(String text) {
-        this.pipeline = ConfigFile.read(text, Path.of(""), Pipeline::read);
+        this.pipeline = ConfigFile.readUntrusted(text, Pipeline::read);
         this.values = RawSettings.in(text);
         this.lines = text.lines().toList();
     }
 
     /** @throws IllegalArgumentException with a line for each error */
     public static PipelineFile parse(String text) {
-        Syntax.require(text.length() <= LENGTH_MAX, "line 1: a pipeline file has at most 64 KiB");
-        try {
-            rejectAliases(text);
-            PipelineFile file = new PipelineFile(text);
-            file.validate();
-            Syntax.require(file.errors.isEmpty(), String.join("\n", file.errors));
-            return file;
-        } catch (MarkedYAMLException e) {
-            throw new IllegalArgumentException(
-                    "line " + (e.getProblemMark().getLine() + 1) + ": this is not YAML: " + e.getProblem(), e);
-        } catch (YAMLException e) {
-            throw new IllegalArgumentException("line 1: this is not YAML: " + e.getMessage(), e);
-        }
-    }
-
-    /** They can expand a small file to gigabytes. */
-    private static void rejectAliases(String text) {
-        for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(text))) {
-            Syntax.require(
-                    !(event instanceof AliasEvent),
-                    "line " + (event.getStartMark().getLine() + 1) + ": YAML aliases are not supported");
-        }
+        PipelineFile file = new PipelineFile(text);
+        file.validate();
+        Syntax.require(file.errors.isEmpty(), String.join("\n", file.errors));
+        return file;
     }
 
     public static ObjectNode schema() {
@@ -77,14 +51,9 @@ public final class PipelineFile {
 
     /** @param lineInValue from 1; 0 if it is unknown */
     public String error(String path, int lineInValue, String message) {
-        int line = lineOf(path);
+        int line = RawSettings.lineOf(values, path);
         boolean isBlock = lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
         return "line " + (line + (isBlock ? lineInValue : 0)) + ": " + path + ": " + message;
-    }
-
-    private int lineOf(String path) {
-        RawSettings value = values.get(path);
-        return value != null ? value.line() : path.contains(".") ? lineOf(path.substring(0, path.lastIndexOf('.'))) : 1;
     }
 
     private void require(boolean condition, String path, String message) {

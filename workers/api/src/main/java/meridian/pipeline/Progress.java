@@ -19,6 +19,9 @@ public record Progress(boolean running, Map<String, Map<String, Long>> values, M
     /** In percent of the time. */
     public static final String BACK_PRESSURE = "backPressure";
 
+    /** The percentage of the time for which its busiest task is not idle. */
+    public static final String BUSY = "busy";
+
     public static final String LATE = "late";
     public static final String DUPLICATES = "duplicates";
     /** Followed by the rule. */

@@ -91,8 +91,9 @@ public final class WorkerApi {
             long epoch,
             String folder,
             Map<String, Long> startMillis,
-            long transactionTimeoutMillis) {
-        public static final Attempt NONE = new Attempt("", 0, 0, "s3://none/none", Map.of(), 1);
+            long transactionTimeoutMillis,
+            int parallelism) {
+        public static final Attempt NONE = new Attempt("", 0, 0, "s3://none/none", Map.of(), 1, 1);
     }
 
     /**

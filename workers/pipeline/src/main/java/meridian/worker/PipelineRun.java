@@ -101,7 +101,7 @@ final class PipelineRun {
     private boolean execute() throws Exception {
         ExternalFlink.Predecessor predecessor = external.takeOver(launch.marks());
         CompletableFuture<ClusterClient<?>> cluster = launch.cluster().isEmpty()
-                ? EmbeddedFlink.start(pipeline.parallelism(), this::saveOrHalt)
+                ? EmbeddedFlink.start(attempt.parallelism(), this::saveOrHalt)
                 : CompletableFuture.completedFuture(external.connect(launch.cluster()));
         CompletableFuture<?> sourcesReady = connectors.start();
         Compiler.Jobs jobs = new Compiler(launch.definition(), launch.environment(), attempt)

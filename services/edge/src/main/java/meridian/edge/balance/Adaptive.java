@@ -1,5 +1,7 @@
 package meridian.edge.balance;
 
+import meridian.base.SplitMix;
+
 /**
  * Adaptive balancer: picks the endpoint likely to respond first, by its weighted requests in flight, latency, and
  * expected attempts per request. Small differences in latency and errors are ignored as noise, since acting on them

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 import meridian.base.Invariant;
 import meridian.base.Randomness;
+import meridian.base.SplitMix;
 import meridian.base.Ticker;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;

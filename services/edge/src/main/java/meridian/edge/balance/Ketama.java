@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import meridian.base.SplitMix;
 import meridian.base.Ticker;
 
 /**

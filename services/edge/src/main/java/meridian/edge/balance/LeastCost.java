@@ -1,5 +1,7 @@
 package meridian.edge.balance;
 
+import meridian.base.SplitMix;
+
 /** Scans all endpoints and picks the one with the least cost; ties are broken randomly by share. */
 abstract class LeastCost implements Balancer {
     private final Shares shares;

@@ -1,5 +1,7 @@
 package meridian.edge.balance;
 
+import meridian.base.SplitMix;
+
 /** Least requests: the endpoint with the fewest requests in flight relative to its share. */
 final class LeastRequests extends LeastCost {
     LeastRequests(Shares shares, SplitMix dice) {

@@ -2,6 +2,7 @@ package meridian.edge.balance;
 
 import java.util.Arrays;
 import java.util.List;
+import meridian.base.SplitMix;
 import meridian.base.Ticker;
 
 /**

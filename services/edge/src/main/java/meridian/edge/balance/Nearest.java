@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import meridian.base.SplitMix;
 import meridian.base.Ticker;
 
 /**

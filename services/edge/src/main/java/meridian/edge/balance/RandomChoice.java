@@ -1,5 +1,7 @@
 package meridian.edge.balance;
 
+import meridian.base.SplitMix;
+
 /** Weighted random choice. */
 record RandomChoice(Shares shares, SplitMix dice) implements Balancer {
     @Override

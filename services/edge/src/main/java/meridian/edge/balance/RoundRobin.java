@@ -2,6 +2,7 @@ package meridian.edge.balance;
 
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.base.SplitMix;
 
 /** Round robin, ignoring weights. An endpoint in slow start skips turns, which go to others at random. */
 final class RoundRobin implements Balancer {

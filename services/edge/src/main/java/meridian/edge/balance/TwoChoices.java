@@ -1,5 +1,7 @@
 package meridian.edge.balance;
 
+import meridian.base.SplitMix;
+
 /**
  * Power of two choices: the better of two endpoints drawn by weight. Nearly as good as the best of all, in constant
  * time.

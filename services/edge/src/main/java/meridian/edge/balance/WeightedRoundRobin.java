@@ -1,6 +1,7 @@
 package meridian.edge.balance;
 
 import java.util.concurrent.atomic.AtomicLong;
+import meridian.base.SplitMix;
 
 /**
  * Weighted round robin. Turns are golden-ratio steps around a circle that the endpoints divide by weight. That spreads

@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import meridian.component.Subjects;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.guard.Guard;
 import meridian.edge.request.Request;
@@ -43,6 +44,7 @@ public record ConfigSnapshot(
         List<BuiltInHandler> builtIns,
         Optional<HttpCache> cache,
         Optional<Tiers> tiers,
+        Optional<Subjects> subjects,
         String cacheName,
         Set<String> http3Listeners) {
     @Nullable

@@ -253,6 +253,7 @@ final class Exchange {
         switch (action) {
             case Action.Respond(Reply reply) -> reply(reply);
             case Action.Files files -> handleWith(new FileSender(files, this, loop));
+            case Action.ToSubject(String subject) -> handleWith(new SubjectRequest(this, subject));
             case Action.ToService(String name) -> {
                 Service service = snapshot.service(name);
                 NodeId parent = source == Source.CLIENT ? HopClient.parentFor(this, service) : null;

@@ -56,6 +56,7 @@ final class HopClient implements RequestHandler {
 
     @Override
     public void begin() {
+        service.received(true);
         // An invalid rewrite is the client's error, and is reported before anything is sent.
         exchange.match().route().uri(exchange.request());
         exchange.prepareForOrigin(exchange.request());

@@ -2,6 +2,7 @@ package meridian.edge.proxy;
 
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -50,6 +51,9 @@ final class Relay implements RequestHandler {
     /** The attempt whose response the client gets. */
     private @Nullable UpstreamAttempt responding;
 
+    /** Resumes the request while it waits for the service's first endpoint. */
+    private @Nullable Runnable held;
+
     private boolean hasSwitched;
     private boolean isCopied;
 
@@ -84,6 +88,7 @@ final class Relay implements RequestHandler {
 
     @Override
     public void begin() {
+        service.received(false);
         config().timeouts().whole().ifPresent(exchange::endWithin);
         config().retries().hedge().filter(_ -> isRepeatable()).ifPresent(this::hedgeLater);
         request();
@@ -91,8 +96,8 @@ final class Relay implements RequestHandler {
 
     private void request() {
         switch (service.choose(exchange.request(), tried)) {
-            case Choice.None(Reply reply) -> {
-                if (requested.isEmpty()) {
+            case Choice.None(Reply reply, boolean isEmpty) -> {
+                if (requested.isEmpty() && !(isEmpty && hold())) {
                     exchange.reply(reply);
                 }
             }
@@ -109,9 +114,24 @@ final class Relay implements RequestHandler {
         }
     }
 
+    private boolean hold() {
+        held = () -> loop.execute(() -> {
+            held = null;
+            if (!exchange.isOver()) {
+                request();
+            }
+        });
+        exchange.setTimeout(config().hold().timeout());
+        return service.hold(held);
+    }
+
     private void hedgeLater(Hedge hedge) {
         loop.schedule(hedge.after(), () -> {
-            if (responding == null && !exchange.isOver() && exchange.body().hasEnded() && mayRetry()) {
+            if (responding == null
+                    && held == null
+                    && !exchange.isOver()
+                    && exchange.body().hasEnded()
+                    && mayRetry()) {
                 request();
                 if (attempts <= hedge.extraMax()) {
                     hedgeLater(hedge);
@@ -323,6 +343,13 @@ final class Relay implements RequestHandler {
 
     @Override
     public void timeUp() {
+        if (held != null) {
+            exchange.reply(Reply.of(
+                            HttpResponseStatus.SERVICE_UNAVAILABLE,
+                            "No instance of the service " + service.name() + " has started in time: try again soon.")
+                    .with(HttpHeaderNames.RETRY_AFTER, 1));
+            return;
+        }
         if (responding != null) {
             exchange.abort();
             return;
@@ -338,6 +365,9 @@ final class Relay implements RequestHandler {
     /** The client no longer needs a response. */
     @Override
     public void leave() {
+        if (held != null) {
+            service.cancelHold(held);
+        }
         if (responding != null) {
             responding.abandon(AttemptOutcome.CLIENT_LEFT);
         }

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import meridian.base.Environment;
 import meridian.base.NodeId;
+import meridian.base.SplitMix;
 import meridian.base.Ticker;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
-import meridian.edge.balance.SplitMix;
 import meridian.edge.cache.Purge;
 import meridian.edge.service.Service;
 import meridian.net.Transport;
@@ -133,8 +133,7 @@ public final class Tiers {
         long now = ticker.nanos();
         return region.nodes.stream()
                 .filter(node -> avoidedUntil.getOrDefault(node, now) - now <= 0)
-                .max(Comparator.comparingLong(
-                        node -> SplitMix.mix(SplitMix.mix(key) + node.name().hashCode())))
+                .max(Comparator.comparingLong(node -> SplitMix.rank(key, node)))
                 .filter(node -> !node.equals(links.self()))
                 .orElse(null);
     }

@@ -8,6 +8,9 @@ public sealed interface Action {
     /** Forward it to an endpoint of this service. */
     record ToService(String service) implements Action {}
 
+    /** Send it as a request on a NATS subject. */
+    record ToSubject(String subject) implements Action {}
+
     /** Send a local reply, which may be a redirect. */
     record Respond(Reply reply) implements Action {}
 

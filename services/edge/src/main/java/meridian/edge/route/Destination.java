@@ -43,6 +43,9 @@ sealed interface Destination {
         }
     }
 
+    /** A NATS subject. */
+    record Subject(Template name) implements Destination {}
+
     /** A redirect. */
     record Redirect(Template to, HttpResponseStatus status) implements Destination {
         private static final String TO_TLS = "https://{host}{path}";

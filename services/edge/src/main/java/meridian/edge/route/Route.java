@@ -45,6 +45,8 @@ public final class Route {
         this.leads = switch (config.destination()) {
             case Services(var shares) -> split(shares);
             case Redirect redirect -> request -> new Action.Respond(reply(redirect, request));
+            case Destination.Subject(Template name) ->
+                request -> new Action.ToSubject(name.fill(request, match(), request.headers()));
             case Fixed(var reply) -> always(new Action.Respond(reply));
             case Folder folder -> files(new StaticFiles(folder, disk, objects));
         };

@@ -42,6 +42,12 @@ public record RouteConfig(
         if (destination instanceof Destination.Redirect redirect) {
             redirect.to().check("redirect", match.paths());
         }
+        if (destination instanceof Destination.Subject(Template subject)) {
+            subject.check("subject", match.paths());
+            if (cache.isPresent() || mirror.isPresent()) {
+                throw new IllegalArgumentException("a route to a subject has neither cache nor mirror");
+            }
+        }
         if (destination instanceof Destination.Folder files
                 && files.folder().isPresent() == files.bucket().isPresent()) {
             throw new IllegalArgumentException("files needs exactly one of folder and bucket");
@@ -50,6 +56,10 @@ public record RouteConfig(
                 && (destination instanceof Destination.Redirect || destination instanceof Destination.Fixed)) {
             throw new IllegalArgumentException("cache has no effect on a redirect or an answer: remove it");
         }
+    }
+
+    public boolean isToSubject() {
+        return destination instanceof Destination.Subject;
     }
 
     /** The bucket that it serves. */
@@ -85,15 +95,21 @@ public record RouteConfig(
         List<Destination> given = Stream.of(
                         service.map(it -> new Destination.Services(List.of(new Destination.Share(it, 1)))),
                         split.isEmpty() ? Optional.<Destination>empty() : Optional.of(new Destination.Services(split)),
+                        fields.optional(
+                                        "subject",
+                                        Template.KIND,
+                                        "A NATS subject that gets the request, such as prices.{id}; only in a node's gateway.")
+                                .map(Destination.Subject::new),
                         fields.optionalGroup("redirect", Destination.Redirect::read, "Redirects clients."),
                         fields.optionalGroup("answer", Destination.Fixed::read, "A fixed response from the gateway."),
                         fields.optionalGroup("files", Destination.Folder::read, "Static files."))
                 .<Destination>flatMap(Optional::stream)
                 .toList();
         if (given.size() != 1) {
-            throw new IllegalArgumentException("a route leads to exactly one of service, split, redirect, answer and"
-                    + " files; this one has " + given.size() + " of them: "
-                    + (given.isEmpty() ? "add one" : "keep one, and make a second route if both are wanted"));
+            throw new IllegalArgumentException(
+                    "a route leads to exactly one of service, split, subject, redirect, answer and"
+                            + " files; this one has " + given.size() + " of them: "
+                            + (given.isEmpty() ? "add one" : "keep one, and make a second route if both are wanted"));
         }
         return given.getFirst();
     }

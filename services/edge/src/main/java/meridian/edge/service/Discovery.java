@@ -20,12 +20,16 @@ public record Discovery(By by, String name) {
         /** The replicated store, for gateways inside a node. */
         STORE,
         /** The service registry, for gateways inside a node. */
-        REGISTRY
+        REGISTRY,
+        /** The EndpointSlices of a Kubernetes service. */
+        KUBERNETES
     }
 
     public Discovery {
         if (by == By.DNS) {
             DnsName.parse(name);
+        } else if (by == By.KUBERNETES) {
+            KubernetesResolver.Name.parse(name);
         }
     }
 
@@ -40,6 +44,8 @@ public record Discovery(By by, String name) {
         return new Discovery(
                 fields.value("by", Kind.oneOf(By.class), "dns", "Service discovery."),
                 fields.required(
-                        "name", NAME, "For dns: a host and port, or an SRV record such as _http._tcp.example.org."));
+                        "name",
+                        NAME,
+                        "For dns: a host and port, or an SRV record such as _http._tcp.example.org. For kubernetes: NAMESPACE/SERVICE, optionally with :PORT-NAME."));
     }
 }

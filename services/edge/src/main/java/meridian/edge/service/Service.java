@@ -6,13 +6,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
+import meridian.component.GatewayLoad;
 import meridian.edge.balance.Algorithm;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named set of endpoints. It chooses one for each request, and learns from the outcome. Before {@link #start} it has
@@ -26,12 +29,16 @@ public final class Service implements AutoCloseable {
     private final EndpointMonitor upkeep;
     private volatile ServiceConfig config;
 
+    /** Null unless the service is autoscaled. */
+    private volatile @Nullable LoadMeter meter;
+
     public Service(String name, ServiceConfig config, Ticker ticker, Randomness randomness) {
         this.name = name;
         this.config = config;
         this.ticker = ticker;
         this.circuitBreaker = new CircuitBreaker(name, config, ticker);
         this.members = new ServiceEndpoints(name, config, ticker, randomness);
+        members.onAvailable(() -> ifTracked(LoadMeter::resumeAll));
         this.upkeep = new EndpointMonitor(name, config, members, ticker, randomness);
         members.place(config.endpoints());
     }
@@ -96,20 +103,79 @@ public final class Service implements AutoCloseable {
         boolean isRetry = !tried.isEmpty();
         Reply refusal = circuitBreaker.enter(share, isRetry);
         if (refusal != null) {
-            return new Choice.None(refusal);
+            return new Choice.None(refusal, false);
         }
         CircuitBreakerConfig.Bound bound = now.breaker().endpointBound(now.protocol());
         ActiveEndpoints activeEndpoints = members.activeEndpoints();
         ServiceEndpoint member = activeEndpoints.enter(hash, tried, bound.max());
         if (member != null) {
+            ifTracked(LoadMeter::update);
             return new Attempt(this, member, isRetry, ticker.nanos());
         }
         circuitBreaker.leave(isRetry);
-        return new Choice.None(CircuitBreaker.refusal(
-                activeEndpoints.isEmpty()
-                        ? "The service " + name + " has no endpoints now: list some, or end the draining of one."
-                        : "Each endpoint of the service " + name + " has as many requests in flight as " + bound.name()
-                                + " allows (" + bound.max() + "): try again soon."));
+        return new Choice.None(
+                CircuitBreaker.refusal(
+                        activeEndpoints.isEmpty()
+                                ? "The service " + name + " has no endpoints now: "
+                                        + (meter == null ? "list some, or end the draining of one." : "try again soon.")
+                                : "Each endpoint of the service " + name + " has as many requests in flight as "
+                                        + bound.name() + " allows (" + bound.max() + "): try again soon."),
+                activeEndpoints.isEmpty());
+    }
+
+    /** See {@link GatewayLoad#track}. */
+    public void track(Runnable onHold) {
+        if (meter == null) {
+            meter = new LoadMeter(ticker, circuitBreaker::active, onHold);
+        }
+    }
+
+    public void untrack() {
+        Optional<LoadMeter> last = Optional.ofNullable(meter);
+        meter = null;
+        last.ifPresent(LoadMeter::resumeAll);
+    }
+
+    private void ifTracked(Consumer<LoadMeter> action) {
+        LoadMeter current = meter;
+        if (current != null) {
+            action.accept(current);
+        }
+    }
+
+    public Optional<GatewayLoad.Counters> counters() {
+        return Optional.ofNullable(meter).map(LoadMeter::counters);
+    }
+
+    /** Counts a request or a connection, once for all its attempts. */
+    public void received(boolean isForwarded) {
+        ifTracked(current -> current.received(isForwarded));
+    }
+
+    /**
+     * Holds a request of an autoscaled service until it has an endpoint.
+     *
+     * @param resume called once, by any thread; it must not block
+     * @return false if the request must be refused instead
+     */
+    public boolean hold(Runnable resume) {
+        LoadMeter current = meter;
+        if (current == null || !current.hold(resume, config.hold().requestsMax())) {
+            return false;
+        }
+        if (!members.activeEndpoints().isEmpty()) {
+            current.resumeAll();
+        }
+        return true;
+    }
+
+    public void cancelHold(Runnable resume) {
+        ifTracked(current -> current.cancel(resume));
+    }
+
+    /** See {@link GatewayLoad#uses}. */
+    public boolean uses(Address endpoint) {
+        return members.uses(endpoint);
     }
 
     /** Checks the budget for a retry or a hedge. An allowed one is counted by the choice that follows immediately. */
@@ -128,10 +194,12 @@ public final class Service implements AutoCloseable {
 
     void responded(long now, long latencyNanos) {
         circuitBreaker.responded(now, latencyNanos);
+        ifTracked(current -> current.responded(latencyNanos));
     }
 
     void left(boolean isRetry) {
         circuitBreaker.leave(isRetry);
+        ifTracked(LoadMeter::update);
     }
 
     void learned(ServiceEndpoint member, long latencyNanos, boolean isFailed, boolean isUnanswered) {

@@ -28,7 +28,8 @@ public record ServiceConfig(
         RetryConfig retries,
         TimeoutConfig timeouts,
         Optional<ConcurrencyConfig> concurrency,
-        PriorityConfig priority) {
+        PriorityConfig priority,
+        HoldConfig hold) {
     private static final Kind<EndpointInfo> PLACE = Kind.of(
             "an endpoint such as 10.0.0.1:80 or 10.0.0.1:80 weight 2 region eu", "127.0.0.1:80", EndpointInfo::parse);
 
@@ -63,7 +64,9 @@ public record ServiceConfig(
                 fields.group("timeouts", TimeoutConfig::read, "Upstream timeouts."),
                 fields.optionalGroup("concurrency", ConcurrencyConfig::read, "An adaptive concurrency limit."),
                 fields.group(
-                        "priority", PriorityConfig::read, "Which requests are refused first when a limit is near."));
+                        "priority", PriorityConfig::read, "Which requests are refused first when a limit is near."),
+                fields.group(
+                        "hold", HoldConfig::read, "Requests that wait while an autoscaled service has no endpoints."));
     }
 
     /** The name that endpoint certificates must match, if not each endpoint's host. */
@@ -85,6 +88,7 @@ public record ServiceConfig(
                 retries,
                 timeouts,
                 concurrency,
-                priority);
+                priority,
+                hold);
     }
 }

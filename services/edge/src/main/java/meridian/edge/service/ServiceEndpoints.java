@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -33,6 +34,11 @@ final class ServiceEndpoints {
     private OutlierDetector detector;
     private long compared;
     private boolean panicking;
+    private Runnable onAvailable = () -> {};
+
+    /** Removed endpoints that may still have requests in flight. */
+    private final List<Endpoint> removed = new ArrayList<>();
+
     private volatile List<ServiceEndpoint> all = List.of();
     private volatile Set<String> regions = Set.of();
     private volatile ActiveEndpoints activeEndpoints = ActiveEndpoints.EMPTY;
@@ -56,6 +62,18 @@ final class ServiceEndpoints {
 
     Set<String> regions() {
         return regions;
+    }
+
+    /** The listener is called after each change that leaves an endpoint for requests. */
+    synchronized void onAvailable(Runnable listener) {
+        onAvailable = listener;
+    }
+
+    synchronized boolean uses(Address address) {
+        return Stream.concat(
+                        all.stream().map(ServiceEndpoint::endpoint),
+                        removed.stream().filter(each -> each.inFlight() > 0))
+                .anyMatch(each -> each.place().address().equals(address));
     }
 
     synchronized boolean isPanicking() {
@@ -84,6 +102,10 @@ final class ServiceEndpoints {
                             .map(member -> member.placed(place))
                             .orElseGet(() -> add(place, isJoining)));
         }
+        removed.removeIf(each -> each.inFlight() == 0);
+        all.stream()
+                .filter(member -> !next.containsKey(address(member)))
+                .forEach(member -> removed.add(member.endpoint()));
         all = List.copyOf(next.values());
         regions = places.stream().map(EndpointInfo::region).collect(Collectors.toUnmodifiableSet());
         arrange();
@@ -197,6 +219,7 @@ final class ServiceEndpoints {
         Balancer balancer = config.balance()
                 .over(chosen.stream().map(ServiceEndpoint::endpoint).toList(), ticker, randomness);
         activeEndpoints = new ActiveEndpoints(chosen, balancer);
+        onAvailable.run();
     }
 
     private static Address address(ServiceEndpoint member) {

@@ -25,7 +25,7 @@ public final class Listener implements AutoCloseable {
             Loops loops, ListenerConfig config, List<String> protocols, Disk disk, ChannelHandler connection) {
         ConnectionInitializer reception = new ConnectionInitializer(config, protocols, disk, connection);
         try {
-            return new Listener(reception, loops.accept(config.address(), reception));
+            return new Listener(reception, loops.accept(config, reception));
         } catch (IllegalArgumentException e) {
             reception.close();
             throw e;

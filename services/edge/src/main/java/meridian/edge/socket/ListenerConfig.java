@@ -15,7 +15,8 @@ public record ListenerConfig(
         Optional<ListenerTlsConfig> tls,
         Optional<ProxyConfig> proxies,
         int connectionsMax,
-        Optional<Integer> connectionsPerClientMax) {
+        Optional<Integer> connectionsPerClientMax,
+        boolean reusePort) {
     /** Reads the keys common to all TCP listeners; others may be present. */
     public static ListenerConfig read(Fields fields) {
         return new ListenerConfig(
@@ -33,7 +34,12 @@ public record ListenerConfig(
                 fields.optional(
                         "connections-per-client-max",
                         Kinds.COUNT,
-                        "Maximum concurrent connections per address (IPv6: per /64)."));
+                        "Maximum concurrent connections per address (IPv6: per /64)."),
+                fields.value(
+                        "reuse-port",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Lets several gateways on one machine share the TCP port. It applies when the port is bound."));
     }
 
     public boolean usesAcme() {
@@ -47,6 +53,7 @@ public record ListenerConfig(
                 tls.map(it -> it.acme() ? it.withOrdered(files) : it),
                 proxies,
                 connectionsMax,
-                connectionsPerClientMax);
+                connectionsPerClientMax,
+                reusePort);
     }
 }

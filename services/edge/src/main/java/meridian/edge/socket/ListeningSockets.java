@@ -8,6 +8,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.channel.unix.UnixChannelOption;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
     private static Channel bind(AbstractBootstrap<?, ?> socket, InetSocketAddress address) throws IOException {
         ChannelFuture bound = socket.bind(address).awaitUninterruptibly();
         if (bound.cause() != null) {
-            throw new IOException(bound.cause().getMessage(), bound.cause());
+            throw new BindException(bound.cause().getMessage());
         }
         return bound.channel();
     }

@@ -5,13 +5,15 @@ import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.unix.UnixChannelOption;
 import io.netty.resolver.dns.DnsAddressResolverGroup;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
+import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Address;
 import meridian.server.EventLoops;
 import meridian.server.Sockets;
 
@@ -62,7 +64,7 @@ public final class Loops implements AutoCloseable {
     }
 
     /** Starts accepting connections. */
-    ListeningSockets accept(Address address, ConnectionInitializer reception) {
+    ListeningSockets accept(ListenerConfig listener, ConnectionInitializer reception) {
         ServerBootstrap server = sockets.server(reception)
                 .handler(reception.door())
                 .option(ChannelOption.SO_BACKLOG, config.backlogMax())
@@ -71,7 +73,14 @@ public final class Loops implements AutoCloseable {
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true);
         silenceMax().forEach((option, value) -> server.childOption(option, value));
-        return ListeningSockets.ofConnections(address, server);
+        if (listener.reusePort()) {
+            server.option(
+                    sharesPorts()
+                            ? UnixChannelOption.SO_REUSEPORT
+                            : NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT),
+                    true);
+        }
+        return ListeningSockets.ofConnections(listener.address(), server);
     }
 
     private Map<ChannelOption<Integer>, Integer> silenceMax() {

@@ -16,6 +16,7 @@ import java.util.Queue;
 import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
+import meridian.server.RelayHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

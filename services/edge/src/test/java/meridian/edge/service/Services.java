@@ -45,7 +45,8 @@ final class Services {
     static Attempt attempt(Service service, Endpoint... tried) {
         return switch (service.choose(request(), List.of(tried))) {
             case Attempt attempt -> attempt;
-            case Choice.None(var reply) -> throw new AssertionError(reply.body().toUtf8());
+            case Choice.None(var reply, boolean _) ->
+                throw new AssertionError(reply.body().toUtf8());
         };
     }
 
@@ -53,7 +54,7 @@ final class Services {
     static String refusal(Service service, String... headers) {
         return switch (service.choose(request(headers), List.of())) {
             case Attempt attempt -> throw new AssertionError("it was sent to " + attempt.endpoint());
-            case Choice.None(var reply) ->
+            case Choice.None(var reply, boolean _) ->
                 reply.status().code() + " " + reply.body().toUtf8();
         };
     }

@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Network;
@@ -46,12 +47,12 @@ class ListenerTest {
     }
 
     static ListenerConfig config(Optional<ListenerTlsConfig> tls, Optional<ProxyConfig> proxies) {
-        return new ListenerConfig(new Address("127.0.0.1", 0), tls, proxies, 100, Optional.empty());
+        return new ListenerConfig(new Address("127.0.0.1", 0), tls, proxies, 100, Optional.empty(), false);
     }
 
     private static ListenerConfig limited(int max, int perClientMax, Optional<ProxyConfig> proxies) {
         return new ListenerConfig(
-                new Address("127.0.0.1", 0), Optional.empty(), proxies, max, Optional.of(perClientMax));
+                new Address("127.0.0.1", 0), Optional.empty(), proxies, max, Optional.of(perClientMax), false);
     }
 
     private Listener listen(ListenerConfig config) {
@@ -77,10 +78,21 @@ class ListenerTest {
     void a_port_that_is_taken_is_named() {
         try (Listener first = listen(plain())) {
             Address taken = new Address("127.0.0.1", first.address().getPort());
-            ListenerConfig same = new ListenerConfig(taken, Optional.empty(), Optional.empty(), 1, Optional.empty());
+            ListenerConfig same =
+                    new ListenerConfig(taken, Optional.empty(), Optional.empty(), 1, Optional.empty(), false);
             assertThatThrownBy(() -> listen(same))
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("cannot listen on " + taken);
+        }
+    }
+
+    @Test
+    void listeners_with_reuse_port_share_their_port() {
+        IntFunction<ListenerConfig> on = port -> new ListenerConfig(
+                new Address("127.0.0.1", port), Optional.empty(), Optional.empty(), 1, Optional.empty(), true);
+        try (Listener first = listen(on.apply(0));
+                Listener second = listen(on.apply(first.address().getPort()))) {
+            assertThat(second.address()).isEqualTo(first.address());
         }
     }
 

@@ -25,7 +25,7 @@ import meridian.registry.catalog.Stored;
 import meridian.registry.replica.Replica;
 
 /** Finds the instances of services and of prepared queries in this node's replica. It checks no permissions. */
-public final class Lookups implements ServiceDirectory {
+public final class Lookups {
     private static final int CACHED_INSTANCES_MAX = 50_000;
 
     /** The longest name of a query, and so of a template's prefix. */
@@ -122,8 +122,8 @@ public final class Lookups implements ServiceDirectory {
         return Stream.concat(entries.subList(first, entries.size()).stream(), entries.subList(0, first).stream());
     }
 
-    @Override
-    public Runnable watch(String service, Consumer<List<Endpoint>> listener) {
+    /** See {@link ServiceDirectory#watch}. */
+    public Runnable watch(String service, Consumer<List<ServiceDirectory.Endpoint>> listener) {
         Bytes key = Instance.serviceKey(service);
         Job job = jobs.every(
                 "notify",
@@ -134,7 +134,7 @@ public final class Lookups implements ServiceDirectory {
                         .entries(key)
                         .filter(entry ->
                                 entry.isHealthy() && entry.instance().row().port() > 0)
-                        .map(entry -> new Endpoint(
+                        .map(entry -> new ServiceDirectory.Endpoint(
                                 new Address(
                                         entry.address(), entry.instance().row().port()),
                                 entry.node().row().ref().datacenter(),

@@ -74,14 +74,25 @@ public final class DebeziumSettings {
 
     private static Map<String, String> postgres(Connection connection, Input.Capture input, String slot) {
         return Map.of(
-                "connector.class", "io.debezium.connector.postgresql.PostgresConnector",
-                "database.dbname", connection.database(),
-                "plugin.name", "pgoutput",
-                "slot.name", slot,
-                "slot.max.retries", "0",
-                "publication.name", input.publication().orElse(slot),
-                "publication.autocreate.mode", "disabled",
-                "include.unknown.datatypes", "true");
+                "connector.class",
+                "io.debezium.connector.postgresql.PostgresConnector",
+                "database.dbname",
+                connection.database(),
+                "plugin.name",
+                "pgoutput",
+                "slot.name",
+                slot,
+                "slot.max.retries",
+                "0",
+                // PostgreSQL 17 and newer then copy the slot to standbys.
+                "slot.failover",
+                "true",
+                "publication.name",
+                input.publication().orElse(slot),
+                "publication.autocreate.mode",
+                "disabled",
+                "include.unknown.datatypes",
+                "true");
     }
 
     private static Map<String, String> mysql(Connection connection, String slot) {

@@ -38,7 +38,9 @@ public final class ReplicationSlot {
     static void resume(Database database, String slot) throws SQLException {
         if (database.execute("SELECT 1" + SLOT + " AND wal_status <> 'lost'", slot)
                 .isEmpty()) {
-            throw PipelineException.positionLost("The replication slot " + slot + " was dropped or has lost its log");
+            throw PipelineException.positionLost(
+                    "The replication slot " + slot
+                            + " was dropped, has lost its log, or was lost in a failover, which slots survive only from PostgreSQL 17 on");
         }
         release(database, slot);
     }

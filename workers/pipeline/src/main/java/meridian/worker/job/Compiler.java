@@ -107,10 +107,15 @@ public final class Compiler {
 
     /** @param results the folder for the results of a batch job */
     public Jobs compile(String jobName, String results) {
-        JobBuilder streaming =
-                new JobBuilder(pipeline, false, Optional.of(attempt.folder() + "/" + attempt.number()), functions);
-        JobBuilder computing =
-                pipeline.isBatch() ? new JobBuilder(pipeline, true, Optional.empty(), functions) : streaming;
+        JobBuilder streaming = new JobBuilder(
+                pipeline,
+                attempt.parallelism(),
+                false,
+                Optional.of(attempt.folder() + "/" + attempt.number()),
+                functions);
+        JobBuilder computing = pipeline.isBatch()
+                ? new JobBuilder(pipeline, attempt.parallelism(), true, Optional.empty(), functions)
+                : streaming;
         define(computing, (name, source, parser) -> read(computing, name, source, parser));
         Sinks sinks = new Sinks(streaming, pipeline, environment, attempt);
         BatchResults batch = new BatchResults(streaming, results);
@@ -145,8 +150,7 @@ public final class Compiler {
 
     /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
     public JobGraph preview(Samples samples, int records) {
-        JobBuilder job = new JobBuilder(pipeline, pipeline.isBatch(), Optional.empty(), functions);
-        job.streams.setParallelism(1);
+        JobBuilder job = new JobBuilder(pipeline, 1, pipeline.isBatch(), Optional.empty(), functions);
         define(job, (name, source, parser) -> {
             Optional<List<byte[]>> sample = samples.of(name, source);
             List<RowData> rows = new ArrayList<>();

@@ -2,19 +2,25 @@ package meridian.worker.job;
 
 import java.io.Serial;
 import java.io.Serializable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.pipeline.Progress;
 import org.apache.flink.api.common.accumulators.LongCounter;
+import org.apache.flink.api.common.accumulators.LongMaximum;
 import org.apache.flink.api.common.accumulators.SimpleAccumulator;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.java.tuple.Tuple2;
+import org.apache.flink.runtime.metrics.groups.InternalOperatorMetricGroup;
+import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Counters implements Serializable {
     private static final String SEPARATOR = "/";
+
+    /** Flink reports no idle time until it has first updated its gauges. */
+    private static final Duration WARM_UP = Duration.ofSeconds(15);
 
     private final String part;
     private final Map<String, LongCounter> counters = new HashMap<>();
@@ -46,6 +55,17 @@ public final class Counters implements Serializable {
                 .forEach(saved -> counters.computeIfAbsent(saved.f0, _ -> new LongCounter())
                         .add(saved.f1));
         counters.forEach((name, counter) -> runtime.addAccumulator(part + SEPARATOR + name, counter));
+        if (counters.containsKey(Progress.RECORDS)) {
+            TaskIOMetricGroup task = ((InternalOperatorMetricGroup) runtime.getMetricGroup()).getTaskIOMetricGroup();
+            long started = Machine.ticker().nanos();
+            gauge(
+                    runtime,
+                    Progress.BUSY,
+                    () -> new LongMaximum(
+                            Machine.ticker().since(started).compareTo(WARM_UP) < 0
+                                    ? -1
+                                    : 100 - task.getIdleTimeMsPerSecond().getValue() / 10));
+        }
     }
 
     void snapshot() throws Exception {

@@ -60,10 +60,10 @@ final class JobBuilder {
     private final List<String> updatingSources;
 
     /** @param checkpoints their folder, if the job has any */
-    JobBuilder(Pipeline pipeline, boolean batch, Optional<String> checkpoints, ClassLoader functions) {
+    JobBuilder(Pipeline pipeline, int parallelism, boolean batch, Optional<String> checkpoints, ClassLoader functions) {
         Configuration settings = Configuration.fromMap(Map.of(
                 "execution.runtime-mode", batch ? "BATCH" : "STREAMING",
-                "parallelism.default", Integer.toString(pipeline.parallelism()),
+                "parallelism.default", Integer.toString(parallelism),
                 "pipeline.max-parallelism", "128",
                 "pipeline.object-reuse", "true",
                 "restart-strategy.type", "none",

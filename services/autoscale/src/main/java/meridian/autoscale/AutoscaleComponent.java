@@ -1,0 +1,70 @@
+package meridian.autoscale;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.autoscale.command.ScaleCommands;
+import meridian.autoscale.process.Agent;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
+import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.RunningComponent;
+import meridian.server.config.Fields;
+
+/** Scales processes, Kubernetes workloads, pipelines and machines with their load. */
+public final class AutoscaleComponent implements Component<AutoscaleConfig> {
+    @Override
+    public String name() {
+        return "autoscale";
+    }
+
+    @Override
+    public String meaning() {
+        return "Autoscaling of processes, Kubernetes workloads, pipelines and machines.";
+    }
+
+    @Override
+    public AutoscaleConfig configure(Fields section) {
+        return AutoscaleConfig.read(section);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return List.of(Permissions.SCALE, Permissions.ENDPOINT);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "autoscale",
+                "Autoscaling",
+                List.of(Permissions.SCALE),
+                nodes -> new ConsolePage.Headline(
+                        Formats.count(ConsolePage.sum(nodes, "targets"), "target"),
+                        Formats.count(ConsolePage.sum(nodes, "instances"), "instance") + " on the nodes")));
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return List.of(ScaleCommands.group(context));
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.TRAFFIC;
+    }
+
+    /** A restored target does not start by itself: the original cluster may still scale the same workload. */
+    @Override
+    public List<String> stateNotRestored() {
+        return List.of(ScaleState.POOLS, ScaleState.DECISIONS, Agent.FLEETS);
+    }
+
+    @Override
+    public RunningComponent start(AutoscaleConfig config, NodeContext node) {
+        return new RunningAutoscale(config, node);
+    }
+}

@@ -1,0 +1,61 @@
+package meridian.autoscale;
+
+import meridian.autoscale.driver.Driver;
+import meridian.autoscale.driver.KubernetesDriver;
+import meridian.autoscale.driver.PipelineDriver;
+import meridian.autoscale.driver.WebhookDriver;
+import meridian.autoscale.process.Agent;
+import meridian.autoscale.process.ProcessDriver;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Target;
+import meridian.autoscale.spec.Workload;
+import meridian.cluster.Rpc;
+import meridian.cluster.Site;
+import meridian.component.GatewayLoad;
+import meridian.component.NodeContext;
+import meridian.component.Pipelines;
+import meridian.server.Refusal;
+
+/** What the controllers and operations of a node share. */
+record Resources(
+        NodeContext node,
+        ScaleState state,
+        Endpoints endpoints,
+        Agent agent,
+        Rpc<String, GatewayLoad.Counters[]> gateways) {
+    static Resources of(NodeContext node, AutoscaleConfig config) {
+        return new Resources(
+                node,
+                new ScaleState(node.state(), node.ports().clock()),
+                new Endpoints(config.endpoints(), node.ports().disk()),
+                new Agent(node, config.process()),
+                node.cluster()
+                        .rpc(
+                                Rpc.Spec.of("autoscale-gateway-load", String.class, GatewayLoad.Counters[].class),
+                                service ->
+                                        node
+                                                .find(GatewayLoad.class)
+                                                .flatMap(gateway -> gateway.counters(service))
+                                                .stream()
+                                                .toArray(GatewayLoad.Counters[]::new)));
+    }
+
+    Site self() {
+        return node.cluster().self();
+    }
+
+    Driver driver(Target target) {
+        return switch (target.workload()) {
+            case ProcessSpec spec -> new ProcessDriver(node, agent, target, spec);
+            case Workload.Kubernetes workload ->
+                new KubernetesDriver(workload, endpoints.get(workload.endpoint()), target.timeout());
+            case Workload.Webhook webhook ->
+                new WebhookDriver(target.name(), self(), endpoints.get(webhook.endpoint()), target.timeout());
+            case Workload.Pipeline pipeline -> new PipelineDriver(pipeline, use(Pipelines.class, "pipelines"));
+        };
+    }
+
+    <T> T use(Class<T> type, String name) {
+        return node.find(type).orElseThrow(() -> new Refusal("the controller's node runs without " + name));
+    }
+}

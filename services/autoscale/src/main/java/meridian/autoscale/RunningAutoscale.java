@@ -1,0 +1,90 @@
+package meridian.autoscale;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import meridian.autoscale.driver.Condition;
+import meridian.base.NodeId;
+import meridian.component.ComponentStatus;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.component.UserApi;
+import meridian.server.AdminHandler;
+import meridian.server.MetricSource;
+
+/** Autoscaling on one node. Its status and metrics need no login, so they name no target. */
+final class RunningAutoscale implements RunningComponent {
+    private final Resources resources;
+    private final Controllers controllers;
+    private final UserApi api;
+
+    private record Details(int targets, int instances) {}
+
+    RunningAutoscale(AutoscaleConfig config, NodeContext node) {
+        this.resources = Resources.of(node, config);
+        this.controllers = new Controllers(resources);
+        this.api = new ScaleOperations(resources, controllers, config).register();
+        MetricSource<List<Condition.State>> metrics = node.metrics()
+                .observe(controllers::states)
+                .gauge(
+                        "meridian.autoscale.instances",
+                        "Instances of the process driver on this node",
+                        _ -> resources.agent().instances());
+        for (Condition.State state : Condition.State.values()) {
+            metrics.gauge(
+                    "meridian.autoscale.targets",
+                    "Targets that this node controls",
+                    all -> Collections.frequency(all, state),
+                    "state",
+                    state.label());
+        }
+    }
+
+    /** A failing target is a problem but not a state: one user's mistake must not block a rolling restart. */
+    @Override
+    public Optional<ComponentStatus> status() {
+        List<Condition.State> states = controllers.states();
+        int instances = resources.agent().instances();
+        ComponentStatus status = controllers.isInUse() || instances > 0
+                ? new ComponentStatus(
+                        ComponentStatus.State.READY,
+                        "controls " + Formats.count(states.size(), "target") + ", runs "
+                                + Formats.count(instances, "instance"))
+                : new ComponentStatus(ComponentStatus.State.IDLE, "no targets");
+        for (Condition.State state : new TreeSet<>(states)) {
+            if (state.isFailing()) {
+                status = status.with(Problem.warning(
+                                resources.self().node() + " reports "
+                                        + Formats.count(Collections.frequency(states, state), "autoscaling target")
+                                        + " in state " + state.label(),
+                                "The capacity may not follow the load until the cause is removed.")
+                        .with("meridian scale list", "Shows each target's state and its reason."));
+            }
+        }
+        return Optional.of(status.withDetails(new Details(states.size(), instances)));
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) {
+        int left = member.equals(resources.self().node()) ? resources.agent().instances() : 0;
+        return left == 0
+                ? List.of()
+                : List.of(Formats.count(left, "instance") + " to replace on other nodes of the region");
+    }
+
+    @Override
+    public Map<String, AdminHandler> pages() {
+        return api.pages();
+    }
+
+    @Override
+    public void close() {
+        controllers.close();
+        resources.agent().close();
+        resources.endpoints().close();
+    }
+}

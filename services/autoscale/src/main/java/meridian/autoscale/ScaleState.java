@@ -1,0 +1,130 @@
+package meridian.autoscale;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import meridian.autoscale.policy.Forecast;
+import meridian.autoscale.process.Agent;
+import meridian.autoscale.spec.Target;
+import meridian.base.Bytes;
+import meridian.base.Clock;
+import meridian.base.KeyRange;
+import meridian.cluster.JsonRow;
+import meridian.cluster.SystemState;
+import meridian.cluster.Table;
+
+/** The component's rows in the system state. Reads are from the local replica. */
+final class ScaleState {
+    static final String TARGETS = "targets/";
+    static final String POOLS = "pools/";
+    static final String DECISIONS = "decisions/";
+    private static final String DEMAND = "demand/";
+    private static final int DECISIONS_KEPT = 100;
+
+    private final SystemState state;
+    private final Clock clock;
+    private final Map<String, Entry> parsed = new ConcurrentHashMap<>();
+
+    /** @param owner who applied it; empty if access control was off */
+    record Definition(String text, String owner, List<String> regions) {}
+
+    record Entry(Definition definition, Target target) {
+        String name() {
+            return target.name();
+        }
+
+        List<String> regions() {
+            return definition.regions;
+        }
+    }
+
+    ScaleState(SystemState state, Clock clock) {
+        this.state = state;
+        this.clock = clock;
+    }
+
+    JsonRow<Definition> definition(String name) {
+        return new JsonRow<>(state, TARGETS + name, Definition.class);
+    }
+
+    List<Entry> all() {
+        Map<String, Definition> all = definition("").below();
+        parsed.keySet().retainAll(all.keySet());
+        return all.entrySet().stream()
+                .map(each -> parse(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    Optional<Entry> find(String name) {
+        return definition(name).get().map(found -> parse(name, found));
+    }
+
+    private Entry parse(String name, Definition definition) {
+        return parsed.compute(
+                name,
+                (_, known) -> known != null && known.definition.equals(definition)
+                        ? known
+                        : new Entry(definition, Target.parse(definition.text)));
+    }
+
+    Rows rows(String name, String region) {
+        return new Rows(region + "/" + name);
+    }
+
+    /** The rows of a target in one region. */
+    final class Rows {
+        /** Absent after a restore. */
+        final JsonRow<Pool> pool;
+
+        private final String key;
+
+        private Rows(String key) {
+            this.key = key;
+            this.pool = new JsonRow<>(state, POOLS + key, Pool.class);
+        }
+
+        Pool save(Table.Txn txn, Pool next) {
+            Pool saved = next.withNextToken(clock.unixMillis());
+            pool.put(txn, saved);
+            return saved;
+        }
+
+        /** Returns the pool that must be saved with it. */
+        Pool record(Table.Txn txn, Pool before, ScaleApi.Decision decision) {
+            decision(Long.toString(before.decisions() % DECISIONS_KEPT)).put(txn, decision);
+            return before.decided(decision.to());
+        }
+
+        /** The newest first. */
+        List<ScaleApi.Decision> decisions() {
+            return decision("").below().values().stream()
+                    .sorted(Comparator.comparingLong(ScaleApi.Decision::millis).reversed())
+                    .toList();
+        }
+
+        private JsonRow<ScaleApi.Decision> decision(String slot) {
+            return new JsonRow<>(state, DECISIONS + key + "/" + slot, ScaleApi.Decision.class);
+        }
+
+        Collection<Forecast.Day> history() {
+            return day("").below().values();
+        }
+
+        void saveDay(Table.Txn txn, Forecast.Day day) {
+            day(Long.toString(day.number() % Forecast.DAYS_KEPT)).put(txn, day);
+        }
+
+        private JsonRow<Forecast.Day> day(String slot) {
+            return new JsonRow<>(state, DEMAND + key + "/" + slot, Forecast.Day.class);
+        }
+
+        void delete(Table.Txn txn) {
+            Stream.of(POOLS, Agent.FLEETS).forEach(prefix -> txn.delete(Bytes.utf8(prefix + key)));
+            Stream.of(DECISIONS, DEMAND).forEach(prefix -> txn.delete(KeyRange.prefix(Bytes.utf8(prefix + key + "/"))));
+        }
+    }
+}

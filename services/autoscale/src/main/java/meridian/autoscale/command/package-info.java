@@ -1,0 +1,5 @@
+/** {@code meridian scale}. */
+@NullMarked
+package meridian.autoscale.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,42 @@
+package meridian.autoscale.driver;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import meridian.server.config.Kind;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance of the process driver.
+ *
+ * @param cpuPercent null unless it was requested and has been measured
+ * @param error its last failure, until it has run for a while
+ */
+public record InstanceStatus(
+        String id,
+        String node,
+        Phase phase,
+        int port,
+        long pid,
+        int restarts,
+        @Nullable Double cpuPercent,
+        String error) {
+    public enum Phase {
+        /** Its node has not reported it. */
+        PENDING,
+        STARTING,
+        READY,
+        UNHEALTHY,
+        /** It has failed, and waits for its restart. */
+        BACK_OFF,
+        DRAINING,
+        STOPPED;
+
+        @JsonValue
+        public String label() {
+            return Kind.written(this);
+        }
+    }
+
+    public static InstanceStatus withoutProcess(String id, String node, Phase phase) {
+        return new InstanceStatus(id, node, phase, 0, 0, 0, null, "");
+    }
+}

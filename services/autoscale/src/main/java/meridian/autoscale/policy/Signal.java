@@ -1,0 +1,105 @@
+package meridian.autoscale.policy;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+
+/**
+ * A measured quantity, and its target value.
+ *
+ * @param subject the service, topic, queue, key or query
+ * @param qualifier the consumer group, or the endpoint of a query
+ * @param target per instance; for latency in milliseconds
+ * @param activation a value up to this one does not keep the last instance running
+ */
+public record Signal(Type type, String subject, String qualifier, double target, double activation) {
+    private static final Kind<Integer> PERCENTAGE = Kinds.number("a percentage from 1", 1, 100_000);
+
+    public enum Type {
+        CONCURRENCY("Requests in flight at the gateways."),
+        RATE("Requests per second at the gateways."),
+        LATENCY("The mean time until the gateways receive the response headers."),
+        LAG("Messages of a topic that a consumer group has not committed."),
+        QUEUE("Unacknowledged messages of a Kafka queue."),
+        LIST("The length of a list in the cache."),
+        PROMQL("A PromQL query with one result."),
+        CPU("CPU usage of the process driver's instances, in percent of a core."),
+        BUSY("A pipeline's busy time in percent, plus what it needs to catch up with its lag.");
+
+        private final String meaning;
+
+        Type(String meaning) {
+            this.meaning = meaning;
+        }
+
+        public boolean isOfGateway() {
+            return this == CONCURRENCY || this == RATE || this == LATENCY;
+        }
+
+        /** Such a signal needs a running instance. */
+        public boolean isOfDriver() {
+            return this == CPU || this == BUSY;
+        }
+    }
+
+    static List<Signal> readAll(Fields fields) {
+        return Stream.of(Type.values())
+                .flatMap(type -> fields.groups(Kind.written(type), inner -> read(type, inner), type.meaning).stream())
+                .toList();
+    }
+
+    private static Signal read(Type type, Fields fields) {
+        String subject =
+                switch (type) {
+                    case CONCURRENCY, RATE, LATENCY ->
+                        fields.required("service", Kinds.NAME, "Its name in the gateway's file.");
+                    case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
+                    case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
+                    case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");
+                    case PROMQL ->
+                        fields.required("query", Kinds.TEXT, "Its result is the total load. $(REGION) is substituted.");
+                    case CPU, BUSY -> "";
+                };
+        String qualifier = type == Type.LAG
+                ? fields.required("group", Kinds.TEXT, "The consumer group.")
+                : type == Type.PROMQL
+                        ? fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.")
+                        : "";
+        double target = type == Type.LATENCY
+                ? (double) fields.required("target", Kinds.PERIOD, "The mean latency.")
+                        .toMillis()
+                : type.isOfDriver()
+                        ? fields.required("target", PERCENTAGE, "The percentage per instance.")
+                                .doubleValue()
+                        : fields.required("target", Kinds.FACTOR, "The value per instance.");
+        double activation = type.isOfGateway() || type.isOfDriver()
+                ? 0
+                : fields.optional("activation", Kinds.FACTOR, "A value up to this one counts as idle.")
+                        .orElse(0.0);
+        return new Signal(type, subject, qualifier, target, activation);
+    }
+
+    /** Without a query, which may be long. */
+    public String label() {
+        return (Kind.written(type) + " " + (type == Type.PROMQL ? qualifier : subject)).strip();
+    }
+
+    /** @param value the total of all instances, or the mean latency */
+    public Reading reading(double value, int ready) {
+        double demand = Math.max(0, value) / target * (type == Type.LATENCY ? ready : 1);
+        return Double.isFinite(demand)
+                ? new Reading(label(), value, target, demand, value > activation && !type.isOfDriver(), "")
+                : missing("its value is " + value);
+    }
+
+    /** Before its first sample. */
+    public Reading pending() {
+        return missing("");
+    }
+
+    public Reading missing(String error) {
+        return new Reading(label(), null, target, 0, false, error);
+    }
+}

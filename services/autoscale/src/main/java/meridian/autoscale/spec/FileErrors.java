@@ -1,0 +1,33 @@
+package meridian.autoscale.spec;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import meridian.server.config.RawSettings;
+
+/** Collects the errors of a file that was parsed, with their line numbers. */
+public final class FileErrors {
+    private final Map<String, RawSettings> values;
+    private final Set<String> errors = new LinkedHashSet<>();
+
+    public FileErrors(String text) {
+        this.values = RawSettings.in(text);
+    }
+
+    boolean isSet(String path) {
+        return values.containsKey(path) && !values.get(path).text().matches("|~|null");
+    }
+
+    /** @param path of a key, such as {@code process.command} */
+    public void require(boolean condition, String path, String message) {
+        if (!condition) {
+            errors.add("line " + RawSettings.lineOf(values, path) + ": " + path + ": " + message);
+        }
+    }
+
+    public void throwIfAny() {
+        if (!errors.isEmpty()) {
+            throw new IllegalArgumentException(String.join("\n", errors));
+        }
+    }
+}

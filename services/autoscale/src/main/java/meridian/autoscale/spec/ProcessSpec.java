@@ -1,0 +1,73 @@
+package meridian.autoscale.spec;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+
+/**
+ * A command of which the nodes run copies. It is stored as JSON.
+ *
+ * @param service in the registry
+ * @param health a path, {@code tcp} or {@code none}
+ */
+public record ProcessSpec(
+        List<String> command,
+        String directory,
+        Map<String, String> env,
+        String service,
+        String health,
+        long memoryBytes,
+        long startTimeoutMillis,
+        long drainTimeoutMillis,
+        long stopTimeoutMillis)
+        implements Workload {
+    private static final Kind<String> HEALTH =
+            Target.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
+    private static final Kind<String> DIRECTORY = Target.matching("/.*", "an absolute path", "/");
+
+    static ProcessSpec read(Fields fields, String target) {
+        return new ProcessSpec(
+                fields.values(
+                        "command",
+                        Kinds.TEXT,
+                        "The program and its arguments. $(PORT) and other variables are substituted."),
+                fields.value("directory", DIRECTORY, "/", "The working directory."),
+                fields.namedValues("env", Kinds.TEXT, "Environment variables."),
+                fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.")
+                        .orElse(target),
+                fields.value(
+                        "health",
+                        HEALTH,
+                        "tcp",
+                        "The health check. With none an instance needs no port, and is not registered."),
+                fields.optional("memory", Kinds.BYTES, "It is restarted when its main process exceeds this.")
+                        .orElse(Long.MAX_VALUE),
+                fields.value("start-timeout", Kinds.PERIOD, "1m", "The time for its first successful health check.")
+                        .toMillis(),
+                fields.value(
+                                "drain-timeout",
+                                Kinds.PERIOD,
+                                "30s",
+                                "The longest wait for the gateways' requests in flight.")
+                        .toMillis(),
+                fields.value("stop-timeout", Kinds.PERIOD, "10s", "The time between SIGTERM and SIGKILL.")
+                        .toMillis());
+    }
+
+    public boolean listens() {
+        return !health.equals("none");
+    }
+
+    @Override
+    public String driver() {
+        return "process";
+    }
+
+    @Override
+    public Duration interval() {
+        return Duration.ofMillis(500);
+    }
+}

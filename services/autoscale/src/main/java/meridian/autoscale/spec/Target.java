@@ -1,0 +1,185 @@
+package meridian.autoscale.spec;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.autoscale.policy.Policy;
+import meridian.autoscale.policy.Signal;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+
+/**
+ * A target file.
+ *
+ * @param regions empty for the default
+ * @param timeout of a request by the driver or for a query
+ */
+public record Target(
+        String name,
+        List<String> regions,
+        Workload workload,
+        Policy policy,
+        Duration interval,
+        Duration timeout,
+        Duration signalAgeMax) {
+    static final Kind<String> NAME =
+            matching("[a-z][a-z0-9-]{0,47}", "a name of up to 48 lower-case letters, digits and dashes", "shop");
+    private static final List<String> DRIVERS = List.of("process", "kubernetes", "pipeline", "webhook");
+    private static final int SIGNALS_MAX = 8;
+    private static final int SCHEDULES_MAX = 16;
+    private static final int SUBJECT_LENGTH_MAX = 2_000;
+    private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
+
+    /** @throws IllegalArgumentException with a line for each error */
+    public static Target parse(String text) {
+        Target target = ConfigFile.readUntrusted(text, Target::read);
+        FileErrors errors = new FileErrors(text);
+        errors.require(
+                DRIVERS.stream().filter(errors::isSet).count() == 1,
+                "name",
+                "needs exactly one of " + String.join(", ", DRIVERS));
+        errors.throwIfAny();
+        target.validatePolicy(errors);
+        target.validateWorkload(errors);
+        errors.throwIfAny();
+        return target;
+    }
+
+    public static ObjectNode schema() {
+        return Description.of(Target::read, "Meridian autoscaling target");
+    }
+
+    static Kind<String> matching(String regex, String expects, String example) {
+        return Kind.of(expects, example, text -> {
+            if (!text.matches(regex)) {
+                throw new IllegalArgumentException("not " + expects);
+            }
+            return text;
+        });
+    }
+
+    private static Target read(Fields fields) {
+        String name = fields.required("name", NAME, "The target's name.");
+        Workload workload = Stream.of(
+                        fields.<Workload>optionalGroup(
+                                "process",
+                                inner -> ProcessSpec.read(inner, name),
+                                "Runs copies of a command on the nodes."),
+                        fields.<Workload>optionalGroup(
+                                "kubernetes", Workload.Kubernetes::read, "Scales a Kubernetes workload."),
+                        fields.<Workload>optionalGroup(
+                                "pipeline", Workload.Pipeline::read, "Scales a pipeline's parallelism."),
+                        fields.<Workload>optionalGroup(
+                                "webhook", Workload.Webhook::read, "Sends the size to an HTTP endpoint."))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .orElse(new Workload.Webhook("")); // parse reports that there is none.
+        return new Target(
+                name,
+                fields
+                        .values(
+                                "regions",
+                                Kinds.NAME,
+                                "Each is scaled separately. Default: that of the node that receives the file first.")
+                        .stream()
+                        .distinct()
+                        .toList(),
+                workload,
+                Policy.read(fields, workload instanceof Workload.Pipeline),
+                fields.optional(
+                                "interval",
+                                Kinds.PERIOD,
+                                "The time between decisions. The default depends on the driver.")
+                        .orElse(workload.interval()),
+                fields.value("timeout", Kinds.PERIOD, "10s", "The timeout of requests to endpoints."),
+                fields.value(
+                        "signal-age-max",
+                        Kinds.PERIOD,
+                        "30s",
+                        "A sample that is overdue by more than this counts as missing."));
+    }
+
+    private void validatePolicy(FileErrors errors) {
+        List<Signal> signals = policy.signals();
+        errors.require(policy.max() >= Math.max(1, policy.min()), "max", "must be at least 1, and at least min");
+        errors.require(signals.size() <= SIGNALS_MAX, "signals", "at most " + SIGNALS_MAX + " are allowed");
+        errors.require(
+                signals.stream().allMatch(each -> each.subject().length() <= SUBJECT_LENGTH_MAX),
+                "signals",
+                "a key or a query is too long");
+        errors.require(
+                policy.schedules().size() <= SCHEDULES_MAX, "schedules", "at most " + SCHEDULES_MAX + " are allowed");
+        errors.require(
+                policy.schedules().stream().allMatch(each -> each.min() <= policy.max()),
+                "schedules",
+                "a min exceeds max");
+        errors.require(policy.forecast().isEmpty() || !signals.isEmpty(), "forecast", "needs a signal");
+        errors.require(interval.compareTo(INTERVAL_MIN) >= 0, "interval", "must be at least 100ms");
+        errors.require(timeout.toMinutes() < 10, "timeout", "must be less than 10m");
+        errors.require(
+                policy.min() > 0
+                        || signals.isEmpty()
+                        || signals.stream().anyMatch(each -> !each.type().isOfDriver()),
+                "min",
+                "0 needs a signal that works without an instance");
+        errors.require(
+                !errors.isSet("signals.cpu") || workload instanceof ProcessSpec,
+                "signals.cpu",
+                "needs the process driver; use promql");
+        errors.require(
+                !errors.isSet("signals.busy") || workload instanceof Workload.Pipeline,
+                "signals.busy",
+                "needs the pipeline driver");
+    }
+
+    private void validateWorkload(FileErrors errors) {
+        errors.require(
+                regions.size() <= 1 || exclusiveResource().isEmpty(),
+                "regions",
+                "this driver takes one region; write a file for each");
+        if (workload instanceof ProcessSpec process) {
+            errors.require(
+                    !process.command().isEmpty(),
+                    "process.command",
+                    "is missing; expected a list such as [python3, app.py]");
+            errors.require(
+                    process.command().stream()
+                            .limit(1)
+                            .noneMatch(program -> program.contains(" ") && !program.startsWith("/")),
+                    "process.command",
+                    "must be a list of words; for a shell write [sh, -c, '…']");
+            process.env()
+                    .keySet()
+                    .forEach(key -> errors.require(
+                            key.matches("[A-Za-z_]\\w*"), "process.env." + key, "is not a variable name"));
+        } else if (workload instanceof Workload.Pipeline) {
+            errors.require(policy.min() > 0, "min", "a pipeline needs at least 1");
+            errors.require(
+                    policy.max() <= Workload.Pipeline.PARALLELISM_MAX,
+                    "max",
+                    "a pipeline allows at most " + Workload.Pipeline.PARALLELISM_MAX);
+        }
+    }
+
+    /** What no other target may scale. */
+    public Optional<?> exclusiveResource() {
+        return switch (workload) {
+            case Workload.Kubernetes kubernetes -> Optional.of(kubernetes);
+            case Workload.Pipeline pipeline -> Optional.of(pipeline.name());
+            case ProcessSpec _, Workload.Webhook _ -> Optional.empty();
+        };
+    }
+
+    public List<String> gatewayServices() {
+        return policy.signals().stream()
+                .filter(each -> each.type().isOfGateway())
+                .map(Signal::subject)
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,82 @@
+package meridian.autoscale.spec;
+
+import java.time.Duration;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+
+/** What a target scales. */
+public sealed interface Workload permits ProcessSpec, Workload.Kubernetes, Workload.Webhook, Workload.Pipeline {
+    /** The key in the file. */
+    String driver();
+
+    /** The default time between decisions. */
+    Duration interval();
+
+    record Kubernetes(String endpoint, String apiVersion, String namespace, String resource, String name)
+            implements Workload {
+        /** Unless the node configures it, it is the API server of the node's own pod. */
+        public static final String DEFAULT_ENDPOINT = "kubernetes";
+
+        private static final String SEGMENT = "[a-z0-9][a-z0-9.-]*";
+        private static final Kind<String> NAME = Target.matching(SEGMENT, "a Kubernetes name", "shop");
+        private static final Kind<String> API_VERSION =
+                Target.matching(SEGMENT + "(/" + SEGMENT + ")?", "an API version such as apps/v1", "apps/v1");
+
+        static Kubernetes read(Fields fields) {
+            return new Kubernetes(
+                    fields.value("endpoint", Kinds.NAME, DEFAULT_ENDPOINT, "The API server, in autoscale.endpoints."),
+                    fields.value("api-version", API_VERSION, "apps/v1", "The workload's API group and version."),
+                    fields.value("namespace", NAME, "default", "The workload's namespace."),
+                    fields.value(
+                            "resource", NAME, "deployments", "A resource with a scale subresource, in the plural."),
+                    fields.required("name", NAME, "The workload's name."));
+        }
+
+        @Override
+        public String driver() {
+            return "kubernetes";
+        }
+
+        @Override
+        public Duration interval() {
+            return Duration.ofSeconds(1);
+        }
+    }
+
+    record Webhook(String endpoint) implements Workload {
+        static Webhook read(Fields fields) {
+            return new Webhook(fields.required("endpoint", Kinds.NAME, "The receiver, in autoscale.endpoints."));
+        }
+
+        @Override
+        public String driver() {
+            return "webhook";
+        }
+
+        @Override
+        public Duration interval() {
+            return Duration.ofSeconds(10);
+        }
+    }
+
+    record Pipeline(String name, Duration catchUp) implements Workload {
+        static final int PARALLELISM_MAX = 128;
+
+        static Pipeline read(Fields fields) {
+            return new Pipeline(
+                    fields.required("name", Kinds.NAME, "A streaming pipeline."),
+                    fields.value("catch-up", Kinds.PERIOD, "5m", "The time in which it should process its lag."));
+        }
+
+        @Override
+        public String driver() {
+            return "pipeline";
+        }
+
+        @Override
+        public Duration interval() {
+            return Duration.ofSeconds(2);
+        }
+    }
+}

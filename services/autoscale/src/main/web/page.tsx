@@ -1,0 +1,164 @@
+import { send } from "@console/node";
+import type { PageOf } from "@console/pages";
+import { Chart } from "@console/pieces/chart";
+import { Empty, ErrorNotice, Facts, Mark, Notice, Section } from "@console/pieces/pieces";
+import { Problems, Summary } from "@console/pieces/summary";
+import { type Column, Table } from "@console/pieces/table";
+import { link, place } from "@console/place";
+import { usePolled } from "@console/request";
+import { exactly, several } from "@console/text";
+
+interface Status {
+  name: string;
+  region: string;
+  driver: string;
+  min: number;
+  max: number;
+  desired: number | null;
+  ready: number | null;
+  state: string;
+  reason: string;
+  controller: string;
+}
+
+interface Reading {
+  signal: string;
+  value: number | null;
+  target: number;
+  error: string;
+}
+
+interface Instance {
+  id: string;
+  node: string;
+  phase: string;
+  port: number;
+  restarts: number;
+}
+
+interface Decision {
+  millis: number;
+  from: number;
+  to: number;
+  reason: string;
+}
+
+type Point = { millis: number } & Record<keyof typeof SERIES, number | null>;
+
+interface Details {
+  status: Status;
+  owner: string;
+  live: { forecast: string; readings: Reading[]; instances: Instance[]; chart: Point[] };
+  decisions: Decision[];
+}
+
+const REFRESH = 2000;
+const DECISIONS_SHOWN = 20;
+const SERIES = { demand: "load, in instances", desired: "desired size", ready: "ready instances" };
+
+const id = ({ name, region }: Status) => `${name}/${region}`;
+const round = (value: number) => Math.round(value * 100) / 100;
+const health = ({ state }: Status) => (/^(steady|scaling|updating|paused|pending)$/.test(state) ? "well" : state === "limited" ? "look" : "bad");
+
+const TARGETS: Column<Status>[] = [
+  { title: "Target", class: "name", cell: (row) => <a href={link("autoscale", { target: id(row) })}>{row.name}</a> },
+  { title: "Region", cell: (row) => row.region },
+  { title: "Driver", cell: (row) => row.driver },
+  {
+    title: "State",
+    cell: (row) => (
+      <>
+        <Mark state={health(row)} />
+        {row.state}
+      </>
+    ),
+  },
+  { title: "Limits", class: "n", cell: (row) => `${row.min}–${row.max}` },
+  { title: "Desired", class: "n", cell: (row) => row.desired ?? "" },
+  { title: "Ready", class: "n", cell: (row) => row.ready ?? "" },
+];
+const INSTANCES: Column<Instance>[] = [
+  { title: "Instance", class: "name", cell: (row) => row.id },
+  { title: "Node", cell: (row) => row.node },
+  { title: "Phase", cell: (row) => row.phase },
+  { title: "Port", class: "n", cell: (row) => row.port || "" },
+  { title: "Restarts", class: "n", cell: (row) => row.restarts },
+];
+const DECISIONS: Column<Decision>[] = [
+  { title: "Time", cell: (row) => exactly(row.millis) },
+  { title: "Size", cell: (row) => `${row.from} → ${row.to}` },
+  { title: "Reason", class: "wrap", cell: (row) => row.reason },
+];
+
+function series(chart: Point[]) {
+  return Object.entries(SERIES).map(([key, name]) => ({
+    name,
+    points: chart.flatMap((point) => {
+      const value = point[key as keyof Point];
+      return value === null ? [] : [{ x: point.millis, y: round(value), label: exactly(point.millis) }];
+    }),
+  }));
+}
+
+function Target({ selected }: { selected: Status }) {
+  const { name, region } = selected;
+  const requested = usePolled(id(selected), () => send<Details[]>("POST", "autoscale/show", { name, region }), REFRESH);
+  const details = requested.value?.[0];
+  if (!details) return <ErrorNotice requested={requested} />;
+  const { status, owner, live, decisions } = details;
+  const state = health(status);
+  return (
+    <>
+      <Section title={status.name} about={`in ${status.region}`}>
+        {state !== "well" && <Notice state={state}>{status.reason}</Notice>}
+        {live.chart.length > 1 && <Chart type="line" axis="time" title="time" series={series(live.chart)} />}
+        <Facts
+          facts={[
+            ...live.readings.map(({ signal, value, target, error }) => [signal, value === null ? error : `${round(value)} (target ${target})`] as const),
+            ["Forecast", live.forecast],
+            ["Controller", status.controller],
+            ["Owner", owner],
+          ]}
+        />
+      </Section>
+      {live.instances.length > 0 && (
+        <Section title="Instances">
+          <Table name="Instances" columns={INSTANCES} rows={live.instances} id={(row) => row.id} />
+        </Section>
+      )}
+      <Section title="Decisions" about="the newest first">
+        <Table name="Decisions" columns={DECISIONS} rows={decisions.slice(0, DECISIONS_SHOWN)} id={(row) => `${row.millis} ${row.to}`} />
+      </Section>
+    </>
+  );
+}
+
+function Autoscaling() {
+  const requested = usePolled("list", () => send<Status[]>("POST", "autoscale/list", true), REFRESH);
+  if (!requested.value) return <ErrorNotice requested={requested} />;
+  const all = requested.value;
+  const selected = all.find((each) => id(each) === place.value.query.get("target")) ?? all[0];
+  if (!selected) {
+    return (
+      <>
+        <Problems />
+        <Empty title="No targets yet" command="meridian scale apply shop.yaml">
+          Describe a workload and its signals in one file, then:
+        </Empty>
+      </>
+    );
+  }
+  const healthy = all.filter((each) => health(each) === "well").length;
+  return (
+    <>
+      <Summary state={healthy === all.length ? "well" : "look"} title={`${healthy} of ${several(all.length, "target")} healthy`} />
+      <ErrorNotice requested={requested} />
+      <Section title="Targets">
+        <Table name="Targets" columns={TARGETS} rows={all} id={id} />
+      </Section>
+      <Target selected={selected} />
+    </>
+  );
+}
+
+export const page: PageOf = { name: "autoscale", title: "Autoscaling", group: "Traffic", view: Autoscaling };

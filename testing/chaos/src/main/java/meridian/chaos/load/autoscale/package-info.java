@@ -1,0 +1,5 @@
+/** The workload of autoscaling. */
+@NullMarked
+package meridian.chaos.load.autoscale;
+
+import org.jspecify.annotations.NullMarked;
