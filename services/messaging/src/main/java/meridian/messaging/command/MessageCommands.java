@@ -1,0 +1,253 @@
+package meridian.messaging.command;
+
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import meridian.base.Bytes;
+import meridian.base.Machine;
+import meridian.command.ApiCall;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.RemoteCommand;
+import meridian.command.Text;
+import meridian.component.Formats;
+import meridian.component.Header;
+import meridian.component.Subjects;
+import meridian.messaging.MessagingApi;
+import meridian.messaging.route.Message;
+import meridian.messaging.route.Subject;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code meridian message}. */
+public final class MessageCommands {
+    private MessageCommands() {}
+
+    public static CommandEntry group(CommandContext context) {
+        return CommandEntry.group(
+                "message",
+                "Publishes, subscribes and sends requests, as NATS clients do.",
+                () -> List.of(
+                        CommandEntry.of("pub", () -> new Publish(context)),
+                        CommandEntry.of("sub", () -> new Subscribe(context)),
+                        CommandEntry.of("request", () -> new Request(context)),
+                        CommandEntry.of("reply", () -> new Respond(context)),
+                        CommandEntry.of("top", () -> new Top(context)),
+                        BridgeCommands.group(context)));
+    }
+
+    private abstract static class Sender extends ClientCommand {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "TEXT",
+                description = "The payload (default: standard input).")
+        private @Nullable String text;
+
+        @Option(names = "--header", paramLabel = "NAME=VALUE", description = "A header in ASCII; may be repeated.")
+        private Map<String, String> headers = new LinkedHashMap<>();
+
+        Sender(CommandContext context) {
+            super(context);
+        }
+
+        Message message(Subject reply) throws IOException {
+            Message message = Message.of(
+                    Subject.of(subject),
+                    reply,
+                    headers.entrySet().stream()
+                            .map(each -> new Header(each.getKey(), each.getValue()))
+                            .toList(),
+                    text == null ? Bytes.wrap(context.input().readAllBytes()) : Bytes.utf8(text));
+            if (!message.subject().isValidLiteral() || message.headers().count() < headers.size()) {
+                throw new Failure("A message needs a subject without wildcards, and headers in printable ASCII.");
+            }
+            return message;
+        }
+    }
+
+    private abstract static class Receiver extends ClientCommand {
+        @Option(
+                names = "--queue",
+                paramLabel = "GROUP",
+                description = "Share the messages with the other members of this queue group.")
+        private String queue = "";
+
+        @Option(names = "--count", paramLabel = "N", description = "Exit after this many messages.")
+        private long count = Long.MAX_VALUE;
+
+        Receiver(CommandContext context) {
+            super(context);
+        }
+
+        void received(NatsClient client, Message message) throws IOException {}
+
+        @Override
+        final void run(NatsClient client) throws IOException {
+            client.subscribe(subject, queue);
+            context.screen().remark("Subscribed to " + subject + ".");
+            for (long i = 0; i < count && !context.screen().out().checkError(); i++) {
+                Message message = client.next(Duration.ZERO);
+                String headers = message.headers()
+                        .map(each -> " [" + each.name() + ": " + each.value() + "]")
+                        .collect(Collectors.joining());
+                context.screen()
+                        .print(Text.printable(message.subject() + headers + " "
+                                + message.payload().toUtf8()));
+                received(client, message);
+            }
+            client.flush();
+        }
+    }
+
+    @Command(
+            name = "pub",
+            description = "Publishes a message to the current subscribers.",
+            footer = {"", "Examples:", "  meridian message pub orders.eu.created 42"})
+    private static final class Publish extends Sender {
+        Publish(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(NatsClient client) throws IOException {
+            client.publish(message(Subject.NONE));
+            client.flush();
+            context.screen().remark("Published to " + subject + ".");
+        }
+    }
+
+    @Command(
+            name = "request",
+            description = "Sends a request, and prints the first reply.",
+            footer = {"", "Examples:", "  meridian message request prices.get apples"})
+    private static final class Request extends Sender {
+        @Option(names = "--wait", paramLabel = "SECONDS", description = "How long to wait for the reply (default: 5).")
+        private int seconds = 5;
+
+        Request(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(NatsClient client) throws IOException {
+            String inbox = Subject.INBOX + Long.toHexString(Machine.randomness().nextLong());
+            client.subscribe(inbox, "");
+            client.publish(message(Subject.of(inbox)));
+            Message reply;
+            try {
+                reply = client.next(Duration.ofSeconds(seconds));
+            } catch (SocketTimeoutException e) {
+                throw new Failure("No reply within " + seconds + " s.", e);
+            }
+            if (reply.isNoResponders()) {
+                throw new Failure("No responders are available for " + subject + ".");
+            }
+            context.screen().print(Text.printableLines(reply.payload().toUtf8()));
+            reply.headers()
+                    .filter(each -> each.name().equals(Subjects.ERROR))
+                    .findFirst()
+                    .ifPresent(error -> {
+                        throw new Failure("The responder reports an error: " + Text.printable(error.value()));
+                    });
+        }
+    }
+
+    @Command(
+            name = "sub",
+            description = "Prints messages. * matches one token, and > all further ones.",
+            footer = {"", "Examples:", "  meridian message sub 'orders.>'"})
+    private static final class Subscribe extends Receiver {
+        Subscribe(CommandContext context) {
+            super(context);
+        }
+    }
+
+    @Command(
+            name = "reply",
+            description = "Responds to requests.",
+            footer = {"", "Examples:", "  meridian message reply prices.get 1.99 --queue prices"})
+    private static final class Respond extends Receiver {
+        @Parameters(
+                index = "1",
+                arity = "0..1",
+                paramLabel = "TEXT",
+                description = "The reply (default: the request's payload).")
+        private @Nullable String text;
+
+        Respond(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void received(NatsClient client, Message request) throws IOException {
+            if (request.reply().isValidLiteral()) {
+                client.publish(Message.of(request.reply(), text == null ? request.payload() : Bytes.utf8(text)));
+            }
+        }
+    }
+
+    @Command(
+            name = "top",
+            description = "Shows the nodes' rates, and their busiest clients and subjects.",
+            footer = {"", "Examples:", "  meridian message top"})
+    private static final class Top extends RemoteCommand {
+        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        Top(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            List<MessagingApi.NodeStatus> nodes = List.of(MessagingApi.TOP.send(cluster, true));
+            if (output == OutputFormat.json) {
+                screen.json(ApiCall.JSON.valueToTree(nodes));
+                return;
+            }
+            screen.table(
+                    "NODE REGION CONNECTIONS SUBSCRIPTIONS IN/S OUT/S SLOW-CONSUMERS DROPPED",
+                    nodes.stream()
+                            .map(each -> List.of(
+                                    each.node(),
+                                    each.region(),
+                                    each.load().connections(),
+                                    each.load().subscriptions(),
+                                    each.load().receivedRate(),
+                                    each.load().deliveredRate(),
+                                    each.load().slowConsumers(),
+                                    each.load().dropped())));
+            screen.print("");
+            screen.table(
+                    "NODE CLIENT NAME USER SUBSCRIPTIONS PENDING PUBLISHED DELIVERED",
+                    nodes.stream()
+                            .flatMap(node -> node.clients().stream()
+                                    .map(each -> List.of(
+                                            node.node(),
+                                            each.address(),
+                                            each.name(),
+                                            each.user(),
+                                            each.subscriptions(),
+                                            Formats.bytes(each.pendingBytes()),
+                                            each.published(),
+                                            each.delivered()))));
+            screen.print("");
+            screen.table(
+                    "NODE SUBJECT QUEUE SUBSCRIPTIONS",
+                    nodes.stream()
+                            .flatMap(node -> node.subjects().stream()
+                                    .map(each ->
+                                            List.of(node.node(), each.subject(), each.queue(), each.subscriptions()))));
+        }
+    }
+}

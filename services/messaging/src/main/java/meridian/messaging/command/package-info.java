@@ -1,0 +1,5 @@
+/** {@code meridian message}. */
+@NullMarked
+package meridian.messaging.command;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,40 @@
+package meridian.messaging.route;
+
+import io.netty.channel.EventLoop;
+import java.util.HexFormat;
+import meridian.base.Address;
+import meridian.component.NodeContext;
+import meridian.component.NodeLocality;
+import org.jspecify.annotations.Nullable;
+
+/** What the parts of one node's messaging share. */
+public record Broker(NodeContext node, MessagingConfig config, Router router, FlowControl flow, Stats stats) {
+    public Broker(NodeContext node, MessagingConfig config, EventLoop loop) {
+        this(
+                node,
+                config,
+                new Router(config.subscriptionBytes(), node.ports().randomness()),
+                new FlowControl(loop),
+                new Stats());
+    }
+
+    /** See {@link Router#publish}. */
+    public boolean publish(Message message, @Nullable Object excluded) {
+        stats.add(Stats.Total.RECEIVED, 1);
+        stats.add(Stats.Total.RECEIVED_BYTES, message.length());
+        return router.publish(message, excluded);
+    }
+
+    /** Where clients reach this node. */
+    public Address advertised() {
+        return new Address(
+                config.advertisedHost().orElse(node.use(NodeLocality.class).host()),
+                config.port().listen().port());
+    }
+
+    public String randomId() {
+        return HexFormat.of()
+                .withUpperCase()
+                .toHexDigits(node.ports().randomness().nextLong());
+    }
+}

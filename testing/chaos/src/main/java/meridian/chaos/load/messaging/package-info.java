@@ -1,0 +1,5 @@
+/** The workload of messaging. */
+@NullMarked
+package meridian.chaos.load.messaging;
+
+import org.jspecify.annotations.NullMarked;
