@@ -1,0 +1,139 @@
+package meridian.postgres;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.cluster.ClusterMember;
+import meridian.component.Formats;
+import meridian.postgres.catalog.Backup;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Quorum;
+import meridian.postgres.failover.Replica;
+import meridian.postgres.failover.Report;
+import meridian.postgres.failover.Topology;
+
+/**
+ * Describes a database.
+ *
+ * @param statuses of its replicas that have responded, by node
+ */
+record Health(Database database, Map<String, InstanceStatus> statuses) {
+    private Optional<InstanceStatus> primary() {
+        return statuses.values().stream()
+                .filter(status -> status.report().is(Report.Role.PRIMARY, database.topology()))
+                .findFirst();
+    }
+
+    boolean commits() {
+        return primary()
+                .filter(found ->
+                        database.topology().target().isMetBy(found.report().caughtUp()))
+                .isPresent();
+    }
+
+    /** The nodes of the voters that stream the primary's newest WAL. */
+    List<String> standbys() {
+        List<String> ids = primary().map(found -> found.report().caughtUp()).orElse(List.of());
+        return database.topology().target().voters().stream()
+                .filter(voter -> ids.contains(voter.id()))
+                .map(Replica::node)
+                .filter(node -> statuses.containsKey(node)
+                        && statuses.get(node).report().is(Report.Role.STANDBY, database.topology()))
+                .toList();
+    }
+
+    /** Whether its promotion would lose a change feed's position. */
+    boolean lacksSlots(String node) {
+        return standbys().contains(node)
+                && !Objects.requireNonNull(statuses.get(node))
+                        .report()
+                        .hasSlotsOf(primary().orElseThrow().report());
+    }
+
+    SqlApi.State state() {
+        if (!commits()) {
+            // The first change of the quorum adds the first standby.
+            return database.topology().isNew()
+                            || (database.topology().version() == 1 && failure().isEmpty())
+                    ? SqlApi.State.CREATING
+                    : SqlApi.State.UNAVAILABLE;
+        }
+        if (failure().isPresent()) {
+            return SqlApi.State.DEGRADED;
+        }
+        return database.isSettled() && standbys().size() == database.nodes().size() - 1
+                ? SqlApi.State.READY
+                : SqlApi.State.SYNCING;
+    }
+
+    private Optional<String> failure() {
+        return database.hosts().stream()
+                .flatMap(node -> Stream.of(
+                                statuses.containsKey(node) ? statuses.get(node).error() : "no response")
+                        .filter(error -> !error.isEmpty())
+                        .map(error -> node + ": " + error))
+                .findFirst();
+    }
+
+    private String reason() {
+        Quorum recorded = database.topology().recorded();
+        String cause = primary().isPresent()
+                ? "commits wait for "
+                        + Formats.count(database.topology().target().size() - 1L, "standby")
+                : "a failover needs the last primary, or the data of "
+                        + Math.max(1, recorded.voters().size() - recorded.size() + 1) + " of "
+                        + Formats.list(
+                                recorded.voters().stream().map(Replica::node).toList());
+        return state() == SqlApi.State.UNAVAILABLE
+                ? cause + failure().map(error -> "; " + error).orElse("")
+                : failure().orElse("");
+    }
+
+    SqlApi.Status status(List<ClusterMember> members, List<Backup> backups) {
+        Topology topology = database.topology();
+        Map<String, String> regions = members.stream()
+                .collect(Collectors.toMap(
+                        member -> member.node().name(), member -> member.site().region()));
+        return new SqlApi.Status(
+                database.name(),
+                database.major(),
+                database.spec().home(),
+                database.spec().survival().word(),
+                state(),
+                reason(),
+                topology.primary().map(Replica::node).orElse(""),
+                topology.epoch(),
+                topology.target().size(),
+                database.hosts().stream()
+                        .map(node -> member(node, regions.getOrDefault(node, "")))
+                        .toList(),
+                backups.isEmpty() ? null : backups.getLast(),
+                primary().map(InstanceStatus::backupError).orElse(""));
+    }
+
+    private SqlApi.Member member(String node, String region) {
+        InstanceStatus status = statuses.get(node);
+        Quorum quorum = database.topology().target();
+        if (status == null) {
+            return new SqlApi.Member(node, region, "down", quorum.hasVoterOn(node), "", null, 0, "");
+        }
+        Report report = status.report();
+        Long lag = primary()
+                .filter(_ -> report.role() == Report.Role.STANDBY)
+                .map(found -> Math.max(
+                        0, found.report().position().lsn() - report.position().lsn()))
+                .orElse(null);
+        return new SqlApi.Member(
+                node,
+                region,
+                status.activity() + (lacksSlots(node) ? ", slots not synchronized" : ""),
+                quorum.voters().contains(report.replica()),
+                report.position().isKnown() ? report.position().lsnText() : "",
+                lag,
+                status.starts(),
+                status.error());
+    }
+}

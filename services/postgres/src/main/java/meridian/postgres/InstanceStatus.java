@@ -1,0 +1,20 @@
+package meridian.postgres;
+
+import meridian.postgres.failover.Report;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica, as its node reports it.
+ *
+ * @param activity such as {@code primary} or {@code cloning}
+ * @param starts how often the node has started its server
+ * @param lagMillis of a standby
+ */
+public record InstanceStatus(
+        Report report,
+        String activity,
+        String error,
+        String backupError,
+        long starts,
+        @Nullable Long lagMillis,
+        long archiveDelayMillis) {}

@@ -1,0 +1,135 @@
+package meridian.postgres;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import meridian.component.NodeContext;
+import meridian.postgres.catalog.Catalog;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.failover.Position;
+import meridian.postgres.failover.Report;
+import meridian.postgres.proxy.Backends;
+import meridian.postgres.server.DataDirectory;
+import meridian.postgres.server.Installation;
+import meridian.postgres.server.PostgresException;
+
+/** Starts and stops the replicas that the catalog places on this node. */
+final class Instances implements AutoCloseable {
+    private final NodeContext node;
+    private final PostgresConfig config;
+    private final Catalog catalog;
+    private final Backends backends;
+    private final Peers peers;
+    private final Map<String, Instance> running = new ConcurrentHashMap<>();
+
+    /** Why an instance could not be created, by the database's id. */
+    private final Map<String, String> errors = new ConcurrentHashMap<>();
+
+    Instances(NodeContext node, PostgresConfig config) {
+        this.node = node;
+        this.config = config;
+        this.catalog = new Catalog(node.state());
+        this.backends = new Backends(
+                node, request -> require(request.database()).admission().admit(request));
+        this.peers = new Peers(node.cluster(), this);
+    }
+
+    NodeContext node() {
+        return node;
+    }
+
+    PostgresConfig config() {
+        return config;
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    Backends backends() {
+        return backends;
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    List<Installation> installations() {
+        return config.enabled()
+                ? Installation.find(config.binaries(), node.ports().disk())
+                : List.of();
+    }
+
+    Instance require(String id) {
+        return Optional.ofNullable(running.get(id))
+                .orElseThrow(() -> new PostgresException(node.links().self() + " runs no replica"));
+    }
+
+    Map<String, InstanceStatus> statuses() {
+        Map<String, InstanceStatus> all = new TreeMap<>();
+        errors.forEach((id, error) -> all.put(
+                id,
+                new InstanceStatus(
+                        new Report(null, 0, Report.Role.STARTING, Position.UNKNOWN), "failed", error, "", 0, null, 0)));
+        running.forEach((id, instance) -> all.put(id, instance.status()));
+        return all;
+    }
+
+    void trigger() {
+        running.values().forEach(Instance::trigger);
+    }
+
+    /** This node must have caught up with the store since it started: it may have been fenced in an epoch that it has not applied again. */
+    void reconcile() {
+        for (Database database : catalog.all()) {
+            if (!database.hosts().contains(node.links().self().name())) {
+                remove(database.id());
+            } else if (!running.containsKey(database.id())) {
+                start(database);
+            }
+        }
+        catalog.tombstones().keySet().forEach(this::remove);
+    }
+
+    private void start(Database database) {
+        try {
+            Installation installation = installations().stream()
+                    .filter(each -> each.major() == database.major())
+                    .findFirst()
+                    .orElseThrow(() -> new PostgresException("PostgreSQL " + database.major() + " is not installed"));
+            running.put(
+                    database.id(),
+                    new Instance(
+                            this,
+                            database,
+                            new DataDirectory(folder(database.id()), installation, config.user(), node.ports())));
+            errors.remove(database.id());
+        } catch (PostgresException | UncheckedIOException e) {
+            errors.put(database.id(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void remove(String id) {
+        errors.remove(id);
+        Optional.ofNullable(running.remove(id)).ifPresent(Instance::close);
+        DataDirectory.delete(folder(id), node.ports().disk());
+    }
+
+    private Path folder(String id) {
+        return node.folder().resolve("postgres").resolve(id);
+    }
+
+    @Override
+    public void close() {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            running.values().forEach(instance -> threads.execute(instance::close));
+        }
+    }
+}

@@ -1,0 +1,146 @@
+package meridian.postgres;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Supplier;
+import meridian.access.Access;
+import meridian.base.Ticker;
+import meridian.cluster.Job;
+import meridian.component.NodeContext;
+import meridian.postgres.backup.Archive;
+import meridian.postgres.backup.Backups;
+import meridian.postgres.backup.WalArchiver;
+import meridian.postgres.catalog.Catalog;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Report;
+import meridian.postgres.server.DataDirectory;
+import meridian.postgres.server.PostgresException;
+import meridian.postgres.server.Roles;
+import meridian.postgres.server.Server;
+import meridian.postgres.server.SqlSession;
+import meridian.server.Refusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A replica's work that must not delay a failover: roles, the WAL archive and base backups. */
+final class Maintenance implements AutoCloseable {
+    static final String NO_FILES = "Backups require the files component, which is disabled.";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration BACKUP_RETRY = Duration.ofSeconds(30);
+
+    private final NodeContext node;
+    private final Catalog catalog;
+    private final Database first;
+    private final DataDirectory data;
+    private final Supplier<Report> report;
+    private final WalArchiver archiver;
+    private final List<Job> jobs;
+    private final Map<String, String> errors = new ConcurrentSkipListMap<>();
+    private List<Long> reconciled = List.of();
+    private OptionalLong backupFailed = OptionalLong.empty();
+
+    Maintenance(NodeContext node, Catalog catalog, Database first, DataDirectory data, Supplier<Report> report) {
+        this.node = node;
+        this.catalog = catalog;
+        this.first = first;
+        this.data = data;
+        this.report = report;
+        this.archiver = new WalArchiver(data, node.ports());
+        this.jobs = List.of(
+                node.jobs().every("roles", INTERVAL, () -> ifPrimary().ifPresent(this::reconcileRoles)),
+                node.jobs().every("archive", INTERVAL, this::archiveWal),
+                node.jobs()
+                        .every(
+                                "backup",
+                                INTERVAL,
+                                () -> ifPrimary().ifPresentOrElse(this::backUp, () -> errors.remove("back up"))));
+    }
+
+    void trigger() {
+        jobs.getFirst().trigger();
+    }
+
+    String error() {
+        return String.join("; ", errors.values());
+    }
+
+    Duration archiveDelay() {
+        return archiver.delay();
+    }
+
+    private Optional<Database> ifPrimary() {
+        return catalog.current(first).filter(database -> report.get().is(Report.Role.PRIMARY, database.topology()));
+    }
+
+    private void reconcileRoles(Database database) {
+        Access access = node.access().state();
+        List<Long> version = List.of(database.topology().epoch(), access.revision());
+        if (!version.equals(reconciled)) {
+            try (SqlSession sql = data.session("postgres", Server.QUERY_TIMEOUT)) {
+                new Roles(sql).reconcile(access, database.name());
+            }
+            reconciled = version;
+        }
+    }
+
+    private void archiveWal() {
+        Report.Role role = report.get().role();
+        if (role != Report.Role.STARTING) {
+            catalog.current(first)
+                    .ifPresent(database -> attempt(
+                            "archive WAL",
+                            () -> archiver.run(
+                                    Archive.of(node, first.id())
+                                            .filter(_ -> database.spec().retentionMillis() > 0),
+                                    role == Report.Role.PRIMARY)));
+        }
+    }
+
+    /** Archives all earlier commits, and returns a position after them. */
+    String archiveNow() {
+        String lsn = Backups.switchSegment(data);
+        archiver.run(Archive.of(node, first.id()), true);
+        return lsn;
+    }
+
+    private void backUp(Database database) {
+        Ticker ticker = node.ports().ticker();
+        if (database.topology().target().isMetBy(report.get().caughtUp())
+                && backupFailed.stream().allMatch(failed -> ticker.since(failed).compareTo(BACKUP_RETRY) > 0)) {
+            Optional<Archive> archive = Archive.of(node, first.id());
+            boolean succeeded = attempt("back up", () -> {
+                Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, NO_FILES);
+                archive.ifPresent(found ->
+                        new Backups(database, data, found, catalog, node.ports().clock()).run());
+            });
+            backupFailed = succeeded ? OptionalLong.empty() : OptionalLong.of(ticker.nanos());
+        }
+    }
+
+    /** The error may name the database, so it must not reach the job, whose errors are shown without a login. */
+    private boolean attempt(String action, Runnable work) {
+        try {
+            work.run();
+            errors.remove(action);
+            return true;
+        } catch (PostgresException | UncheckedIOException | Refusal e) {
+            if (errors.put(action, "Failed to " + action + ": " + e.getMessage()) == null
+                    && !Thread.currentThread().isInterrupted()) {
+                LOG.warn("Database {} failed to {}; retrying: {}", first.name(), action, e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        jobs.forEach(Job::close);
+    }
+}

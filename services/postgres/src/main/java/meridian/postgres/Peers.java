@@ -1,0 +1,163 @@
+package meridian.postgres;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.Rpc;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Position;
+import meridian.postgres.server.DataDirectory;
+import meridian.postgres.server.Installation;
+import meridian.postgres.server.Parameters;
+import meridian.postgres.server.PostgresException;
+import meridian.postgres.server.SqlSession;
+
+/** The calls between nodes, with their handlers. All methods block. */
+final class Peers {
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration ARCHIVE_TIMEOUT = Duration.ofSeconds(30);
+    private static final String TABLES = """
+            SELECT schemaname || '.' || s.relname, greatest(n_live_tup, reltuples::bigint, 0) FROM pg_stat_user_tables s JOIN pg_class c ON c.oid = relid
+            ORDER BY 2 DESC, 1 LIMIT 100""";
+
+    private final Cluster cluster;
+    private final Rpc<Boolean, Statuses> statuses;
+    private final Rpc<Boolean, Integer[]> versions;
+    private final Rpc<Offer, Boolean> offer;
+    private final Rpc<Database, String> check;
+    private final Rpc<Database, SqlApi.Contents> contents;
+    private final Rpc<String, Boolean> restart;
+    private final Rpc<String, String> archive;
+    private final Rpc<String, String[]> log;
+
+    private record Statuses(Map<String, InstanceStatus> byDatabase) {}
+
+    private record Offer(String database, long epoch, Position position) {}
+
+    Peers(Cluster cluster, Instances local) {
+        this.cluster = cluster;
+        this.statuses = serve("status", Boolean.class, Statuses.class, _ -> new Statuses(local.statuses()));
+        this.versions = serve(
+                "versions",
+                Boolean.class,
+                Integer[].class,
+                _ -> local.installations().stream().map(Installation::major).toArray(Integer[]::new));
+        this.offer = serve("offer", Offer.class, Boolean.class, call -> {
+            Instance instance = local.require(call.database);
+            return instance.primary()
+                    .filter(primary -> primary.epoch() == call.epoch
+                            && instance.admission().isPrimaryOf(call.epoch))
+                    .orElseThrow()
+                    .admits(call.position);
+        });
+        this.check = serve(
+                "check",
+                Database.class,
+                String.class,
+                database -> local.require(database.id()).data().check(Parameters.of(database)));
+        this.contents = serve(
+                "contents",
+                Database.class,
+                SqlApi.Contents.class,
+                database -> inspect(local.require(database.id()).data(), database));
+        this.restart = serve("restart", String.class, Boolean.class, id -> {
+            local.require(id).restart();
+            return true;
+        });
+        this.archive = serve(
+                "archive",
+                String.class,
+                String.class,
+                id -> local.require(id).maintenance().archiveNow());
+        this.log = cluster.rpc(
+                Rpc.Spec.bulk("postgres-log", String.class, String[].class),
+                id -> local.require(id).log().tail().toArray(String[]::new));
+    }
+
+    private <Q, R> Rpc<Q, R> serve(String name, Class<Q> request, Class<R> response, Rpc.Handler<Q, R> handler) {
+        return cluster.rpc(Rpc.Spec.of("postgres-" + name, request, response), handler);
+    }
+
+    private static SqlApi.Contents inspect(DataDirectory data, Database database) {
+        try (SqlSession sql = data.session(database.name(), STATUS_TIMEOUT)) {
+            return new SqlApi.Contents(
+                    Long.parseLong(sql.value("SELECT pg_database_size(current_database())")),
+                    sql.values("SELECT name FROM pg_settings WHERE pending_restart"),
+                    sql.rows(TABLES).stream()
+                            .map(row -> new SqlApi.TableRows(row.getFirst(), Long.parseLong(row.getLast())))
+                            .toList());
+        }
+    }
+
+    /** The replicas on the nodes that respond, by the database's id and then by node. */
+    Map<String, Map<String, InstanceStatus>> survey(List<Database> databases) {
+        Set<NodeId> hosts = cluster.nodes(member -> member.isAlive()
+                && databases.stream()
+                        .anyMatch(each -> each.hosts().contains(member.node().name())));
+        Map<String, Map<String, InstanceStatus>> all = new HashMap<>();
+        PostgresException.await(statuses.callEach(hosts, true, STATUS_TIMEOUT))
+                .forEach((host, found) -> found.byDatabase.forEach((id, status) ->
+                        all.computeIfAbsent(id, _ -> new TreeMap<>()).put(host.name(), status)));
+        return all;
+    }
+
+    Map<String, InstanceStatus> survey(Database database) {
+        return survey(List.of(database)).getOrDefault(database.id(), Map.of());
+    }
+
+    /** By major version, the responding nodes that have it. */
+    NavigableMap<Integer, Set<NodeId>> versions() {
+        NavigableMap<Integer, Set<NodeId>> all = new TreeMap<>();
+        PostgresException.await(versions.callAll(true, TIMEOUT))
+                .forEach((host, majors) -> Stream.of(majors)
+                        .forEach(major ->
+                                all.computeIfAbsent(major, _ -> new TreeSet<>()).add(host)));
+        return all;
+    }
+
+    /** Whether a standby at this position can follow the primary. Empty if that does not serve. */
+    Optional<Boolean> offer(Database database, Position position) {
+        return askPrimary(
+                database, offer, new Offer(database.id(), database.topology().epoch(), position), TIMEOUT);
+    }
+
+    Optional<SqlApi.Contents> contents(Database database) {
+        return askPrimary(database, contents, database, STATUS_TIMEOUT);
+    }
+
+    /** A position after all earlier commits, which are then in the archive. */
+    Optional<String> archive(Database database) {
+        return askPrimary(database, archive, database.id(), ARCHIVE_TIMEOUT);
+    }
+
+    private static <Q, R> Optional<R> askPrimary(Database database, Rpc<Q, R> rpc, Q request, Duration timeout) {
+        List<NodeId> primary = database.topology().primary().map(replica -> new NodeId(replica.node())).stream()
+                .toList();
+        return PostgresException.await(rpc.callEach(primary, request, timeout)).values().stream()
+                .findFirst();
+    }
+
+    /** Each responding replica's objection to the parameters, which is empty if it has none. */
+    Collection<String> check(Database database) {
+        return PostgresException.await(check.callAll(database, TIMEOUT)).values();
+    }
+
+    boolean restart(Database database, String host) {
+        return PostgresException.await(restart.call(new NodeId(host), database.id(), TIMEOUT));
+    }
+
+    String[] log(Database database, String host) {
+        return PostgresException.await(log.call(new NodeId(host), database.id(), TIMEOUT));
+    }
+}

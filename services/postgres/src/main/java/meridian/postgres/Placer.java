@@ -1,0 +1,74 @@
+package meridian.postgres;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
+import meridian.component.Formats;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Spec;
+import meridian.server.Refusal;
+
+/**
+ * Chooses the nodes of a database, by the rules for the voters of a space.
+ *
+ * @param capable the responding nodes that have its version of PostgreSQL
+ */
+record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable) {
+    /** Round trips vary, so smaller differences must not decide. */
+    private static final Duration DISTANCE_STEP = Duration.ofMillis(10);
+
+    /** In order of preference: a replica moves only if it has to. */
+    List<Site> candidates(Spec spec, List<String> current, Predicate<NodeId> excluded) {
+        Set<NodeId> home = cluster.nodes(member -> member.site().region().equals(spec.home()));
+        return cluster.members().stream()
+                .filter(member -> !member.draining()
+                        && !excluded.test(member.node())
+                        && !member.site().region().isEmpty())
+                .filter(member -> current.contains(member.node().name()) || capable.contains(member.node()))
+                .map(ClusterMember::site)
+                .sorted(Comparator.comparing(
+                        Site::node,
+                        Comparator.<NodeId, Boolean>comparing(node -> !current.contains(node.name()))
+                                .thenComparingLong(node -> home.stream()
+                                        .flatMap(each -> cluster.roundTrip(each, node).stream())
+                                        .mapToLong(time -> time.dividedBy(DISTANCE_STEP))
+                                        .min()
+                                        .orElse(Long.MAX_VALUE))
+                                .thenComparingLong(node -> all.stream()
+                                        .filter(each -> each.nodes().contains(node.name()))
+                                        .count())
+                                .thenComparingLong(node -> all.stream()
+                                        .filter(each -> each.topology().isPrimaryOn(node.name()))
+                                        .count())))
+                .toList();
+    }
+
+    /** Empty if the nodes do not meet the survival goal. */
+    Optional<List<String>> place(Spec spec, List<String> current, Predicate<NodeId> excluded) {
+        return Optional.of(spec.placement().voters(candidates(spec, current, excluded)))
+                .filter(spec.placement()::isMetBy)
+                .map(sites -> sites.stream().map(site -> site.node().name()).toList())
+                .map(nodes -> Set.copyOf(nodes).equals(Set.copyOf(current)) ? current : nodes);
+    }
+
+    /** As above, for a user who names a home. */
+    List<String> require(Spec spec, List<String> current) {
+        List<String> others = cluster.nodes(member -> !capable.contains(member.node())).stream()
+                .map(NodeId::name)
+                .toList();
+        spec.placement().lack(candidates(spec, current, _ -> false)).ifPresent(lack -> {
+            throw new Refusal("Cannot place the database: " + lack + "."
+                    + (others.isEmpty()
+                            ? ""
+                            : " Down, or without this version of PostgreSQL: " + Formats.list(others) + "."));
+        });
+        return place(spec, current, _ -> false).orElseThrow();
+    }
+}

@@ -1,0 +1,130 @@
+package meridian.postgres;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.base.Address;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.component.Chart;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
+import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.RunningComponent;
+import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.command.LibpqVariables;
+import meridian.postgres.command.SqlCommands;
+import meridian.postgres.server.Login;
+import meridian.server.PortConfig;
+import meridian.server.config.Fields;
+
+/** Runs PostgreSQL from the system's packages, with failover, Meridian's users, and backups. */
+public final class PostgresComponent implements Component<PostgresConfig> {
+    @Override
+    public String name() {
+        return "postgres";
+    }
+
+    @Override
+    public String meaning() {
+        return "PostgreSQL databases with failover and backups.";
+    }
+
+    @Override
+    public PostgresConfig configure(Fields section) {
+        return PostgresConfig.read(section);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return List.of(Login.KIND);
+    }
+
+    @Override
+    public List<PortSpec> ports() {
+        return List.of(PostgresConfig.PORTS);
+    }
+
+    @Override
+    public Optional<PortConfig> port(PostgresConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new PostgresProtocol());
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "postgres",
+                "PostgreSQL",
+                List.of(Login.KIND),
+                nodes -> new ConsolePage.Headline(
+                        Formats.count(ConsolePage.sum(nodes, "primaries"), "database"),
+                        Formats.count(ConsolePage.sum(nodes, "connections"), "connection"))));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.gauge(
+                "postgresConnections", "PostgreSQL connections", "", Meters.of("meridian.postgres.connections"), 1));
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return List.of(SqlCommands.group(context));
+    }
+
+    /** Databases are not in a backup of the cluster. */
+    @Override
+    public List<String> stateNotRestored() {
+        return List.of("");
+    }
+
+    @Override
+    public RunningComponent start(PostgresConfig config, NodeContext node) {
+        return new RunningPostgres(config, node);
+    }
+
+    private static final class PostgresProtocol implements ClientProtocol {
+        private static final ClientProtocol.DevOption DATABASE =
+                new ClientProtocol.DevOption("database", "NAME", "Create this PostgreSQL database.");
+
+        @Override
+        public String name() {
+            return "postgres";
+        }
+
+        @Override
+        public String url(Address address, boolean tls) {
+            return "postgresql://" + address;
+        }
+
+        @Override
+        public Map<String, String> variables(ClientProtocol.Target target) {
+            return LibpqVariables.of(target);
+        }
+
+        @Override
+        public boolean isLazyInDev() {
+            return true;
+        }
+
+        @Override
+        public List<ClientProtocol.DevOption> devOptions() {
+            return List.of(DATABASE);
+        }
+
+        @Override
+        public void seed(NodeContext node, Address address, Function<ClientProtocol.DevOption, List<String>> options) {
+            options.apply(DATABASE).forEach(node.use(Provisioning.class)::ensure);
+        }
+    }
+}

@@ -1,0 +1,152 @@
+package meridian.postgres;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import meridian.base.NodeId;
+import meridian.base.Poll;
+import meridian.cluster.Cluster;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.Buckets;
+import meridian.postgres.catalog.Backup;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Spec;
+import meridian.postgres.failover.Topology;
+import meridian.postgres.proxy.Frontend;
+import meridian.postgres.server.Installation;
+import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** Creates databases, empty or from a backup. It checks no permissions. */
+record Provisioning(Instances host, Frontend frontend) {
+    private static final Pattern NAME = Pattern.compile("(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}");
+    private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern(
+                    "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
+            .withZone(ZoneOffset.UTC);
+    private static final int INITIAL_TIMELINE = 1;
+
+    void create(SqlApi.Create request) {
+        add(request, request.major(), usual(), null);
+    }
+
+    /** For a database from another cluster, whose regions this one may lack. */
+    Spec adapt(Spec spec, int major) {
+        boolean fits = new Placer(
+                        host.node().cluster(),
+                        List.of(),
+                        host.peers().versions().getOrDefault(major, Set.of()))
+                .place(spec, List.of(), _ -> false)
+                .isPresent();
+        return fits
+                ? spec
+                : new Spec(
+                        usual().home(),
+                        usual().survival(),
+                        spec.parameters(),
+                        spec.backupIntervalMillis(),
+                        spec.retentionMillis());
+    }
+
+    private Spec usual() {
+        Cluster cluster = host.node().cluster();
+        long regions = cluster.members().stream()
+                .map(member -> member.site().region())
+                .distinct()
+                .count();
+        Survival several = regions >= VoterPlacement.DOMAINS ? Survival.REGION : Survival.ZONE;
+        return Spec.usual(cluster.self().region(), cluster.members().size() == 1 ? Survival.NONE : several);
+    }
+
+    /** Returns when it commits. An existing database is left as it is. */
+    void ensure(String name) {
+        if (host.catalog().find(name).isEmpty()) {
+            create(new SqlApi.Create(name, null, null, null));
+        }
+        Refusal.unless(
+                Poll.until(Duration.ofMinutes(1), () -> health(name).commits()),
+                "Database \"" + name + "\" did not start: see meridian sql show.");
+        frontend.update();
+    }
+
+    Health health(String name) {
+        Database database = host.catalog().require(name);
+        return new Health(database, host.peers().survey(database));
+    }
+
+    /** Returns false if the source has no working primary, so that the archive may lack the last commits. */
+    boolean restore(SqlApi.Recover request) {
+        Health health = health(request.source());
+        Database source = health.database();
+        Optional<Instant> time = Optional.ofNullable(request.time()).map(Instant::parse);
+        Refusal.unless(
+                time.stream()
+                        .allMatch(target -> target.toEpochMilli()
+                                <= host.node().ports().clock().unixMillis()),
+                "The time is in the future.");
+        List<Backup> all = host.catalog().backups(source.id());
+        Refusal.unless(!all.isEmpty(), "Database \"" + source.name() + "\" has no backup.");
+        Backup backup = all.reversed().stream()
+                .filter(each ->
+                        time.isEmpty() || each.finishedMillis() <= time.get().toEpochMilli())
+                .findFirst()
+                .orElseThrow(() -> new Refusal("The earliest restorable time is "
+                        + Instant.ofEpochMilli(all.getFirst().finishedMillis()) + "."));
+        Optional<String> end = health.commits() ? host.peers().archive(source) : Optional.empty();
+        Map<String, String> target = time.map(found -> Map.of("recovery_target_time", TIMESTAMP.format(found)))
+                .or(() -> end.map(lsn -> Map.of("recovery_target_lsn", lsn)))
+                .orElse(Map.of());
+        add(
+                request.copy(),
+                source.major(),
+                source.spec(),
+                new Database.Origin(
+                        source.name(), source.id(), backup, source.topology().epoch(), target));
+        return !target.isEmpty();
+    }
+
+    static void requireValid(String name) {
+        Refusal.unless(
+                NAME.matcher(name).matches(),
+                "A database's name has up to 40 lower-case letters, digits, - and _, a letter first, and is not postgres, template0 or template1.");
+    }
+
+    void add(SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
+        requireValid(request.name());
+        String survive = Objects.requireNonNullElse(
+                request.survive(), defaults.survival().word());
+        Refusal.unless(survive.matches("region|zone|none"), "A database survives region, zone or none.");
+        host.node().diskAlarm().refusal().ifPresent(reason -> Refusal.unless(false, reason + "."));
+        Spec spec = new Spec(
+                Objects.requireNonNullElse(request.home(), defaults.home()),
+                Survival.parse(survive),
+                defaults.parameters(),
+                defaults.backupIntervalMillis(),
+                host.node().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
+        // The newest of the versions that most nodes have.
+        Map.Entry<Integer, Set<NodeId>> version = host.peers().versions().descendingMap().entrySet().stream()
+                .filter(each -> wanted == null || wanted.equals(each.getKey()))
+                .max(Comparator.comparingInt(each -> each.getValue().size()))
+                .orElseThrow(() -> new Refusal(
+                        "No node has PostgreSQL" + (wanted == null ? "" : " " + wanted) + ". " + Installation.ADVICE));
+        List<String> nodes =
+                new Placer(host.node().cluster(), host.catalog().all(), version.getValue()).require(spec, List.of());
+        String id = "%s-%08x".formatted(request.name(), (int)
+                host.node().ports().randomness().nextLong());
+        // A recovery ends with a timeline of its own.
+        Topology topology = Topology.after(origin == null ? INITIAL_TIMELINE : origin.timeline() + 1);
+        host.catalog()
+                .create(
+                        new Database(request.name(), id, version.getKey(), origin, spec, nodes, topology),
+                        host.config().databasesMax());
+    }
+}

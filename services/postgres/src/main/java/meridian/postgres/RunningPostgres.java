@@ -1,0 +1,263 @@
+package meridian.postgres;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.base.Poll;
+import meridian.cluster.Job;
+import meridian.component.BackupSource;
+import meridian.component.ComponentStatus;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.component.UserApi;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.failover.Report;
+import meridian.postgres.proxy.Frontend;
+import meridian.postgres.server.PostgresException;
+import meridian.server.AdminHandler;
+import meridian.server.MetricSource;
+import meridian.server.Refusal;
+
+/** PostgreSQL on one node. Until a database exists it only watches the catalog. Its status and metrics need no login, so they name no database. */
+final class RunningPostgres implements RunningComponent {
+    private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration ARCHIVE_DELAY_MAX = Duration.ofMinutes(5);
+
+    private final NodeContext node;
+    private final Instances instances;
+    private final Frontend frontend;
+    private final UserApi api;
+    private final Job activation;
+    private final List<Runnable> subscriptions;
+    private volatile List<Job> jobs = List.of();
+    private volatile Optional<Controller> controller = Optional.empty();
+
+    /** Empty until the first survey. */
+    private volatile Optional<List<Health>> surveyed = Optional.empty();
+
+    private record Details(String listen, long primaries, int connections) {}
+
+    RunningPostgres(PostgresConfig config, NodeContext node) {
+        this.node = node;
+        this.instances = new Instances(node, config);
+        this.frontend = new Frontend(node, config, instances.catalog(), instances.backends());
+        Provisioning provisioning = new Provisioning(instances, frontend);
+        node.offer(Provisioning.class, provisioning);
+        this.api = new SqlOperations(provisioning).register();
+        this.activation = node.jobs().every("activate", IDLE_INTERVAL, this::activate);
+        this.subscriptions = List.of(
+                instances.catalog().watch(this::trigger), node.links().onDisconnect(() -> jobs.forEach(Job::trigger)));
+        node.access().onChange(this::trigger);
+        registerMetrics();
+    }
+
+    private void trigger() {
+        activation.trigger();
+        instances.trigger();
+        jobs.forEach(Job::trigger);
+        controller.ifPresent(Controller::trigger);
+    }
+
+    /** A node on which PostgreSQL is disabled may still lead the default space, so it has a controller. */
+    private void activate() {
+        if (controller.isPresent()
+                || (instances.catalog().all().isEmpty()
+                        && instances.catalog().tombstones().isEmpty())) {
+            return;
+        }
+        if (Poll.until(
+                IDLE_INTERVAL, () -> PostgresException.await(node.access().catchUp()))) {
+            controller = Optional.of(new Controller(instances));
+            jobs = instances.config().enabled()
+                    ? List.of(
+                            node.jobs().every("replicas", INTERVAL.multipliedBy(5), instances::reconcile),
+                            node.jobs().every("connections", INTERVAL.dividedBy(2), frontend::update),
+                            node.jobs().every("tunnels", INTERVAL.multipliedBy(2), instances.backends()::probe),
+                            node.jobs().every("survey", INTERVAL, this::survey))
+                    : List.of();
+            trigger();
+        }
+    }
+
+    private void survey() {
+        List<Database> all = instances.catalog().all();
+        Map<String, Map<String, InstanceStatus>> survey = instances.peers().survey(all);
+        surveyed = Optional.of(all.stream()
+                .map(each -> new Health(each, survey.getOrDefault(each.id(), Map.of())))
+                .toList());
+    }
+
+    private long count(SqlApi.State state) {
+        return surveyed.orElse(List.of()).stream()
+                .filter(each -> each.state() == state)
+                .count();
+    }
+
+    /** How much older than its interval the newest backup of any database is. */
+    private double backupOverdueSeconds() {
+        return surveyed.orElse(List.of()).stream()
+                .map(Health::database)
+                .filter(each -> each.spec().retentionMillis() > 0)
+                .flatMap(each -> instances.catalog().backups(each.id()).reversed().stream()
+                        .limit(1)
+                        .map(last -> last.finishedMillis() + each.spec().backupIntervalMillis()))
+                .mapToDouble(due -> Math.max(0, node.ports().clock().unixMillis() - due) / 1e3)
+                .max()
+                .orElse(0);
+    }
+
+    private void registerMetrics() {
+        MetricSource<Collection<InstanceStatus>> metrics = node.metrics()
+                .observe(() -> instances.statuses().values())
+                .gauge(
+                        "meridian.postgres.connections",
+                        "Client connections on this node's ports",
+                        _ -> frontend.connections())
+                .gauge("meridian.postgres.primaries", "Primaries on this node", RunningPostgres::primaries)
+                .gauge(
+                        "meridian.postgres.lag.seconds",
+                        "The greatest replay lag of this node's standbys",
+                        all -> all.stream()
+                                        .mapToLong(each -> Objects.requireNonNullElse(each.lagMillis(), 0L))
+                                        .max()
+                                        .orElse(0)
+                                / 1e3)
+                .gauge(
+                        "meridian.postgres.backups.failing",
+                        "Replicas on this node whose backup or WAL archiving fails",
+                        RunningPostgres::failingBackups)
+                .gauge(
+                        "meridian.postgres.backup.overdue.seconds",
+                        "The longest time since a base backup became due",
+                        _ -> backupOverdueSeconds());
+        for (SqlApi.State state : SqlApi.State.values()) {
+            metrics.gauge(
+                    "meridian.postgres.databases",
+                    "The cluster's databases, as this node sees them",
+                    _ -> count(state),
+                    "state",
+                    state.label());
+        }
+    }
+
+    private static long primaries(Collection<InstanceStatus> all) {
+        return all.stream()
+                .filter(each -> each.report().role() == Report.Role.PRIMARY)
+                .count();
+    }
+
+    private static long failingBackups(Collection<InstanceStatus> all) {
+        return all.stream()
+                .filter(each ->
+                        !each.backupError().isEmpty() || each.archiveDelayMillis() > ARCHIVE_DELAY_MAX.toMillis())
+                .count();
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        if (!instances.config().enabled()) {
+            return RunningComponent.disabled("").status();
+        }
+        Collection<InstanceStatus> local = instances.statuses().values();
+        Details details =
+                new Details(instances.config().port().listen().toString(), primaries(local), frontend.connections());
+        ComponentStatus status = state(details).withDetails(details);
+        if (count(SqlApi.State.UNAVAILABLE) > 0) {
+            status = status.with(listed(Problem.critical(
+                    "A PostgreSQL database is unavailable", "It has no primary, or too few standbys to commit.")));
+        }
+        if (local.stream().anyMatch(each -> !each.error().isEmpty())) {
+            status = status.with(listed(Problem.warning(
+                    "A PostgreSQL replica fails on " + node.links().self(), "The node keeps retrying.")));
+        }
+        if (failingBackups(local) > 0) {
+            status = status.with(listed(Problem.warning(
+                    "PostgreSQL's backups fail on " + node.links().self(),
+                    "WAL accumulates on the disk until it is archived.")));
+        }
+        return Optional.of(status);
+    }
+
+    private static Problem listed(Problem problem) {
+        return problem.with("meridian sql list", "Shows each database's state and its reason.");
+    }
+
+    /** A database that is being created has no commits yet, and one user's failed restore must not block a rolling restart. */
+    private ComponentStatus state(Details details) {
+        int databases = instances.catalog().all().size();
+        if (databases == 0) {
+            return new ComponentStatus(ComponentStatus.State.IDLE, details.listen + ": opens with the first database");
+        }
+        if (surveyed.isEmpty()) {
+            return new ComponentStatus(ComponentStatus.State.STARTING, details.listen + ": waiting for the store");
+        }
+        SqlApi.State worst = surveyed.get().stream()
+                .map(Health::state)
+                .max(Comparator.naturalOrder())
+                .orElse(SqlApi.State.READY);
+        return new ComponentStatus(
+                switch (worst) {
+                    case READY, CREATING -> ComponentStatus.State.READY;
+                    case SYNCING -> ComponentStatus.State.SYNCING;
+                    case DEGRADED, UNAVAILABLE -> ComponentStatus.State.DEGRADED;
+                },
+                details.listen + ": " + Formats.count(databases, "database")
+                        + (worst == SqlApi.State.READY ? "" : ", " + count(worst) + " " + worst.label()));
+    }
+
+    private Stream<Database> hostedOn(NodeId member) {
+        return instances.catalog().all().stream().filter(each -> each.hosts().contains(member.name()));
+    }
+
+    /** Only the member itself objects: one that is down has nothing to hand over, and has to be removable. */
+    @Override
+    public void requireRemovable(NodeId member) {
+        hostedOn(member)
+                .filter(_ -> member.equals(node.links().self()))
+                .forEach(database -> Refusal.unless(
+                        new Placer(
+                                        node.cluster(),
+                                        List.of(),
+                                        instances.peers().versions().getOrDefault(database.major(), Set.of()))
+                                .place(database.spec(), database.nodes(), member::equals)
+                                .isPresent(),
+                        "no other node can take its replica of database " + database.name()
+                                + ": add a node with PostgreSQL " + database.major() + " first"));
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) {
+        return hostedOn(member)
+                .filter(_ -> member.equals(node.links().self()))
+                .map(each -> "the replica of database " + each.name())
+                .toList();
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(new DatabaseSource(new Provisioning(instances, frontend)));
+    }
+
+    @Override
+    public Map<String, AdminHandler> pages() {
+        return api.pages();
+    }
+
+    @Override
+    public void close() {
+        subscriptions.forEach(Runnable::run);
+        frontend.close();
+        instances.close();
+    }
+}

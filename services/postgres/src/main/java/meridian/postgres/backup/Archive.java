@@ -1,0 +1,133 @@
+package meridian.postgres.backup;
+
+import java.io.ByteArrayInputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import meridian.base.ByteWriter;
+import meridian.base.Bytes;
+import meridian.component.BackupSource;
+import meridian.component.Buckets;
+import meridian.component.NodeContext;
+import meridian.component.ObjectSource;
+import meridian.postgres.catalog.Backup;
+import meridian.postgres.server.Timelines;
+import meridian.server.Refusal;
+
+/** A database's objects in the system bucket: {@code base/BACKUP/PART}, {@code wal/SEGMENT} and {@code history/FILE}, all in gzip's format. */
+public record Archive(Buckets buckets, ObjectSource objects, String database) {
+    static final String BASE = "base/";
+    static final String WAL = "wal/";
+    static final String HISTORY = "history/";
+
+    private static final int PAGE = 1000;
+    private static final int RECORD_BYTES = 1 << 20;
+    private static final int SEGMENT_BITS = 24;
+
+    /** Empty on a node without files. */
+    public static Optional<Archive> of(NodeContext node, String database) {
+        return node.find(Buckets.class).map(buckets -> new Archive(buckets, node.use(ObjectSource.class), database));
+    }
+
+    /** @param file in {@code pg_wal} */
+    static String nameOf(String file) {
+        return (file.endsWith(Timelines.SUFFIX) ? HISTORY : WAL) + file;
+    }
+
+    static String part(String backup, int number) {
+        return BASE + backup + "/%06d".formatted(number);
+    }
+
+    private String key(String name) {
+        return "postgres/" + database + "/" + name;
+    }
+
+    void put(String name, byte[] content) {
+        buckets.create(Buckets.SYSTEM);
+        buckets.put(Buckets.SYSTEM, key(name), new ByteArrayInputStream(content), content.length);
+    }
+
+    boolean has(String name) {
+        return !buckets.list(Buckets.SYSTEM, key(name), "", 1).isEmpty();
+    }
+
+    Optional<byte[]> get(String name) {
+        objects.catchUp();
+        return objects.find(Buckets.SYSTEM, key(name))
+                .map(found -> found.content().read(0, Math.toIntExact(found.size())));
+    }
+
+    /** The names directly within a folder. */
+    List<String> list(String folder) {
+        return buckets.list(Buckets.SYSTEM, key(folder), "/", Integer.MAX_VALUE).stream()
+                .map(each -> each.substring(key(folder).length()).replace("/", ""))
+                .toList();
+    }
+
+    /** Writes the files that a recovery from the base backup up to an LSN needs: for each its name, its content and an empty record. */
+    public void export(Backup backup, String lsn, BackupSource.Records out) {
+        List<String> segments = list(WAL).stream()
+                .filter(file -> file.compareTo(backup.firstSegment()) >= 0)
+                .toList();
+        Set<Long> numbers = segments.stream().map(Archive::segmentNumber).collect(Collectors.toSet());
+        String[] halves = lsn.split("/", 2);
+        long last = (Long.parseLong(halves[0], 16) << Integer.SIZE | Long.parseLong(halves[1], 16)) >>> SEGMENT_BITS;
+        // After a failover a standby uploads the missing segments only later.
+        Refusal.unless(
+                LongStream.rangeClosed(segmentNumber(backup.firstSegment()), last)
+                        .allMatch(numbers::contains),
+                "The WAL archive of " + database + " has a gap.");
+        Stream.of(
+                        IntStream.range(0, backup.parts()).mapToObj(number -> part(backup.id(), number)),
+                        list(HISTORY).stream().map(HISTORY::concat),
+                        segments.stream().map(WAL::concat))
+                .flatMap(names -> names)
+                .forEach(name -> out.writeImmutable(key(name), file -> export(name, file)));
+    }
+
+    /** A segment's name is its timeline, and the upper half and the next byte of its first LSN. */
+    private static long segmentNumber(String file) {
+        return HexFormat.fromHexDigitsToLong(file, 8, 16) << (Integer.SIZE - SEGMENT_BITS)
+                | HexFormat.fromHexDigitsToLong(file, 16, 24);
+    }
+
+    private void export(String name, BackupSource.Records out) {
+        byte[] content = get(name).orElseThrow(() -> new Refusal(key(name) + " expired during the backup."));
+        out.write(Bytes.utf8(name).array());
+        for (int at = 0; at < content.length; at += RECORD_BYTES) {
+            out.write(Arrays.copyOfRange(content, at, Math.min(content.length, at + RECORD_BYTES)));
+        }
+        out.writeEmpty();
+    }
+
+    /** Adds the files of an {@link #export}. */
+    public void load(Iterator<byte[]> records) {
+        while (records.hasNext()) {
+            String name = Bytes.wrap(records.next()).toUtf8();
+            ByteWriter content = new ByteWriter(RECORD_BYTES);
+            BackupSource.untilEmpty(records).forEach(content::raw);
+            put(name, content.toArray());
+        }
+    }
+
+    public void deleteAll(String folder) {
+        deleteBefore(folder, "~");
+    }
+
+    void deleteBefore(String folder, String end) {
+        List<String> page;
+        do {
+            page = buckets.list(Buckets.SYSTEM, key(folder), "", PAGE).stream()
+                    .filter(each -> each.compareTo(key(folder + end)) < 0)
+                    .toList();
+            page.forEach(each -> buckets.delete(Buckets.SYSTEM, each));
+        } while (page.size() == PAGE);
+    }
+}

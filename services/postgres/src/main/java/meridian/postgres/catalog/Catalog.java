@@ -1,0 +1,161 @@
+package meridian.postgres.catalog;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.cluster.JsonRow;
+import meridian.cluster.SystemState;
+import meridian.server.Refusal;
+
+/** The component's rows in the system state. Reads are from the local replica. */
+public final class Catalog {
+    private static final String DATABASES = "databases/";
+    private static final String BACKUPS = "backups/";
+
+    private final SystemState state;
+
+    public Catalog(SystemState state) {
+        this.state = state;
+    }
+
+    /** Returns the cancel action. */
+    public Runnable watch(Runnable listener) {
+        return state.watch(DATABASES, listener);
+    }
+
+    private JsonRow<Database> row(String name) {
+        return new JsonRow<>(state, DATABASES + name, Database.class);
+    }
+
+    public List<Database> all() {
+        return List.copyOf(row("").below().values());
+    }
+
+    public Optional<Database> find(String name) {
+        return row(name).get();
+    }
+
+    /** Empty once it is deleted. */
+    public Optional<Database> current(Database database) {
+        return find(database.name()).filter(found -> found.id().equals(database.id()));
+    }
+
+    public Database require(String name) {
+        return find(name).orElseThrow(() -> missing(name));
+    }
+
+    private static Refusal missing(String name) {
+        return new Refusal("Database \"" + name + "\" does not exist.");
+    }
+
+    public void create(Database database, int limit) {
+        state.update(txn -> {
+            Refusal.unless(
+                    row(database.name()).get(txn).isEmpty(), "Database \"" + database.name() + "\" already exists.");
+            Refusal.unless(
+                    txn.scan(KeyRange.prefix(Bytes.utf8(DATABASES)), limit).size() < limit,
+                    "postgres.databases-max allows " + limit + " databases.");
+            row(database.name()).put(txn, database);
+        });
+    }
+
+    public Database update(String name, UnaryOperator<Database> change) {
+        return state.transact(txn -> {
+            Database next = change.apply(row(name).get(txn).orElseThrow(() -> missing(name)));
+            row(name).put(txn, next);
+            return next;
+        });
+    }
+
+    /** Returns false if the row has changed. */
+    public boolean replace(Database before, Database after) {
+        return state.transact(txn -> {
+            boolean unchanged = row(before.name()).get(txn).equals(Optional.of(before));
+            if (unchanged) {
+                row(before.name()).put(txn, after);
+            }
+            return unchanged;
+        });
+    }
+
+    public void delete(String name) {
+        state.update(txn -> {
+            String id = row(name).get(txn).orElseThrow(() -> missing(name)).id();
+            row(name).delete(txn);
+            requests(id).delete(txn);
+            txn.delete(KeyRange.prefix(Bytes.utf8(BACKUPS + id + "/")));
+            tombstone(id).put(txn, false);
+        });
+    }
+
+    private JsonRow<Boolean> tombstone(String id) {
+        return new JsonRow<>(state, "deleted/" + id, Boolean.class);
+    }
+
+    /**
+     * By the ids of deleted databases, whether their archives are deleted too. A missing row is no reason to delete data: the store
+     * may have been restored from an older snapshot.
+     */
+    public Map<String, Boolean> tombstones() {
+        return tombstone("").below();
+    }
+
+    public void archiveDeleted(String id) {
+        state.update(txn -> tombstone(id).put(txn, true));
+    }
+
+    /** Whether another database is being restored from its archive. */
+    public boolean isRestoreSource(String id) {
+        return all().stream()
+                .anyMatch(each -> each.topology().isNew()
+                        && each.origin() != null
+                        && each.origin().id().equals(id));
+    }
+
+    private JsonRow<Backup> backup(String id, String backup) {
+        return new JsonRow<>(state, BACKUPS + id + "/" + backup, Backup.class);
+    }
+
+    /** The oldest first. */
+    public List<Backup> backups(String id) {
+        return List.copyOf(backup(id, "").below().values());
+    }
+
+    /** Fails if the epoch is over: a later primary deletes the backups that it finds incomplete. */
+    public void addBackup(Database database, Backup backup) {
+        state.update(txn -> {
+            Refusal.unless(
+                    row(database.name())
+                            .get(txn)
+                            .filter(now -> now.id().equals(database.id())
+                                    && now.topology().epoch()
+                                            == database.topology().epoch())
+                            .isPresent(),
+                    "The primary changed during the backup.");
+            backup(database.id(), backup.id()).put(txn, backup);
+        });
+    }
+
+    public void removeBackup(String id, Backup backup) {
+        state.update(backup(id, backup.id())::delete);
+    }
+
+    private JsonRow<Long> requests(String id) {
+        return new JsonRow<>(state, "backup-requests/" + id, Long.class);
+    }
+
+    public long lastBackupRequest(String id) {
+        return requests(id).get().orElse(0L);
+    }
+
+    public long requestBackup(String id) {
+        return state.transact(txn -> {
+            long number = requests(id).get(txn).orElse(0L) + 1;
+            requests(id).put(txn, number);
+            return number;
+        });
+    }
+}

@@ -1,0 +1,88 @@
+package meridian.postgres.catalog;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import meridian.base.Address;
+import meridian.component.PortSpec;
+import meridian.component.Startup;
+import meridian.server.PortConfig;
+import meridian.server.TlsFiles;
+import meridian.server.config.Fields;
+import meridian.server.config.Kinds;
+
+/** The section {@code postgres}. */
+public record PostgresConfig(
+        boolean enabled,
+        PortConfig port,
+        List<Path> binaries,
+        String user,
+        int databasesMax,
+        int connectionsMax,
+        Duration lagMax,
+        Duration failoverTimeout,
+        Duration failbackAfter,
+        Duration replaceAfter) {
+    public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, false);
+
+    public static PostgresConfig read(Fields fields) {
+        return new PostgresConfig(
+                Startup.read(
+                                fields,
+                                "With `never` this node has no ports and no replicas; otherwise it starts with the first database.")
+                        != Startup.NEVER,
+                new PortConfig(
+                        PORTS.read(
+                                fields,
+                                "The read-write port of all databases; the next port is read-only. Beyond loopback it requires `postgres.tls`."),
+                        fields.optionalGroup(
+                                "tls",
+                                tls -> TlsFiles.read(
+                                        tls,
+                                        tls.optional(
+                                                "authorities",
+                                                Kinds.FILE,
+                                                "PEM file with the CAs for client certificates, which are then required.")),
+                                "TLS for both ports, which then refuse plaintext.")),
+                fields
+                        .values(
+                                "binaries",
+                                Kinds.FILE,
+                                "",
+                                "The `bin` folders of PostgreSQL, one per major version. Empty: those of the system's packages, and the `PATH`.")
+                        .stream()
+                        .map(fields.folder()::resolve)
+                        .toList(),
+                fields.value(
+                        "user",
+                        Kinds.TEXT,
+                        "postgres",
+                        "The system user of PostgreSQL if the node runs as root. Otherwise it is the node's."),
+                fields.value("databases-max", Kinds.COUNT, "16", "The maximum databases of the cluster."),
+                fields.value(
+                        "connections-max",
+                        Kinds.COUNT,
+                        "2000",
+                        "The maximum connections of each port. Each database also has its `max_connections`."),
+                fields.value("lag-max", Kinds.PERIOD, "10s", "A standby that is further behind serves no clients."),
+                fields.value(
+                        "failover-timeout",
+                        Kinds.PERIOD,
+                        "5s",
+                        "A primary that is unreachable for this long is replaced. One that is known to have stopped is replaced at once."),
+                fields.value(
+                        "failback-after",
+                        Kinds.PERIOD,
+                        "1m",
+                        "The primary returns to its home region when a standby there has kept up for this long."),
+                fields.value(
+                        "replace-after",
+                        Kinds.PERIOD,
+                        "10m",
+                        "The replicas of a node that a majority has not reached for this long are recreated on other nodes."));
+    }
+
+    public PortConfig readOnlyPort() {
+        return new PortConfig(new Address(port.listen().host(), port.listen().port() + 1), port.tls());
+    }
+}

@@ -1,0 +1,27 @@
+package meridian.postgres.command;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import meridian.component.ClientProtocol;
+import meridian.postgres.server.Login;
+
+/** The environment of {@code psql} and other clients of libpq. */
+public final class LibpqVariables {
+    private LibpqVariables() {}
+
+    public static Map<String, String> of(ClientProtocol.Target target) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("PGHOST", target.addresses().getFirst().host());
+        variables.put("PGPORT", Integer.toString(target.addresses().getFirst().port()));
+        variables.put("PGUSER", target.login().map(ClientProtocol.Login::user).orElse(Login.OPEN.role()));
+        target.login().ifPresent(login -> variables.put("PGPASSWORD", login.token()));
+        target.tls().ifPresent(tls -> {
+            variables.put("PGSSLMODE", "verify-full");
+            variables.put("PGSSLROOTCERT", tls.authorities().toString());
+            Optional.ofNullable(tls.certificate()).ifPresent(file -> variables.put("PGSSLCERT", file.toString()));
+            Optional.ofNullable(tls.key()).ifPresent(file -> variables.put("PGSSLKEY", file.toString()));
+        });
+        return variables;
+    }
+}

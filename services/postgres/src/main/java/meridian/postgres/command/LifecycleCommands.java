@@ -1,0 +1,162 @@
+package meridian.postgres.command;
+
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.Objects;
+import meridian.base.Machine;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.Failure;
+import meridian.command.Text;
+import meridian.component.Formats;
+import meridian.postgres.SqlApi;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The commands that create, back up, restore and delete a database. */
+final class LifecycleCommands {
+    private LifecycleCommands() {}
+
+    abstract static class Placed extends DatabaseCommand {
+        @Option(
+                names = "--home",
+                paramLabel = "REGION",
+                description = "The region of the primary (default: the node's, or the source's).")
+        @Nullable
+        String home;
+
+        @Option(
+                names = "--survive",
+                paramLabel = "LOSS",
+                description =
+                        "The failure to survive: region, zone or none (default: the source's; region where there are three; none on a single node; else zone).")
+        @Nullable
+        String survive;
+
+        Placed(CommandContext context) {
+            super(context);
+        }
+
+        void finish(ClusterConnection cluster, String verb, String database) {
+            SqlApi.Status status = await(cluster, database, COPY_TIMEOUT, now -> {
+                if (now.primary().isEmpty()
+                        && now.members().stream()
+                                .anyMatch(member -> !member.error().isEmpty())) {
+                    throw new Failure("Database \"" + database + "\" is " + StatusText.state(now)
+                            + ". It is retried until you delete it.");
+                }
+                return now.state() == SqlApi.State.READY || now.state() == SqlApi.State.DEGRADED;
+            });
+            screen.remark(verb + " database \"" + database + "\": PostgreSQL " + status.major() + " on "
+                    + Formats.list(
+                            status.members().stream().map(SqlApi.Member::node).toList()) + ".");
+            screen.print(url(cluster, database));
+        }
+    }
+
+    @Command(
+            name = "create",
+            description = "Creates a database, and prints its connection URL.",
+            footer = {"", "Examples:", "  meridian sql create shop --home eu --survive region"})
+    static final class Create extends Placed {
+        @Option(
+                names = "--major",
+                paramLabel = "VERSION",
+                description = "The major version of PostgreSQL (default: the newest that most nodes have).")
+        private @Nullable Integer major;
+
+        Create(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            SqlApi.CREATE.send(cluster, new SqlApi.Create(name, home, survive, major));
+            finish(cluster, "Created", name);
+        }
+    }
+
+    @Command(
+            name = "restore",
+            description = "Creates a copy of a database as it was at a point in time.",
+            footer = {"", "Examples:", "  meridian sql restore shop --to 2026-03-01T09:30:00Z --as shop2"})
+    static final class Recover extends Placed {
+        @Option(
+                names = "--to",
+                paramLabel = "TIME",
+                description =
+                        "The copy has the commits before this time, which includes its offset from UTC (default: all commits).")
+        private @Nullable String time;
+
+        @Option(names = "--as", required = true, paramLabel = "NAME", description = "The new database.")
+        private String copy = "";
+
+        Recover(CommandContext context) {
+            super(context);
+        }
+
+        /** Also as PostgreSQL prints it. */
+        private static String instant(String text) {
+            try {
+                return OffsetDateTime.parse(text.strip().replace(' ', 'T').replace(',', '.'))
+                        .toInstant()
+                        .toString();
+            } catch (DateTimeParseException e) {
+                throw new Failure("'" + text + "' is not a time such as 2026-03-01T09:30:00Z.", e);
+            }
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            SqlApi.Recover request = new SqlApi.Recover(
+                    name, time == null ? null : instant(time), new SqlApi.Create(copy, home, survive, null));
+            if (!SqlApi.RESTORE.send(new ClusterConnection(cluster.channel(), RESTART_TIMEOUT), request)) {
+                screen.remark("The primary could not archive its last commits, so the copy may lack them.");
+            }
+            finish(cluster, "Restored", copy);
+        }
+    }
+
+    @Command(
+            name = "backup",
+            description = "Takes a base backup now.",
+            footer = {"", "Examples:", "  meridian sql backup shop"})
+    static final class BackUp extends DatabaseCommand {
+        BackUp(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            long request = SqlApi.BACKUP.send(cluster, name);
+            long start = Machine.ticker().nanos();
+            SqlApi.Status status = await(cluster, name, COPY_TIMEOUT, now -> {
+                // An earlier error may be of an earlier attempt.
+                if (!now.backupError().isEmpty()
+                        && Machine.ticker().since(start).toMinutes() > 0) {
+                    throw new Failure(Text.printable(now.backupError()));
+                }
+                return now.lastBackup() != null && now.lastBackup().request() >= request;
+            });
+            screen.print("Backed up database \"" + name + "\": "
+                    + Formats.bytes(Objects.requireNonNull(status.lastBackup()).bytes()) + ".");
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a database and its backups.",
+            footer = {"", "Examples:", "  meridian sql delete shop2"})
+    static final class Delete extends DatabaseCommand {
+        Delete(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            SqlApi.DELETE.send(cluster, name);
+            screen.print("Deleted database \"" + name + "\" and its backups.");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package meridian.postgres.command;
+
+import java.time.Instant;
+import java.util.List;
+import meridian.command.Screen;
+import meridian.command.Text;
+import meridian.component.Formats;
+import meridian.postgres.SqlApi;
+import meridian.postgres.catalog.Backup;
+import meridian.postgres.catalog.Spec;
+import org.jspecify.annotations.Nullable;
+
+/** The output of {@code sql list} and {@code sql show}. */
+record StatusText(Screen screen) {
+    static String state(SqlApi.Status status) {
+        String reason = status.reason().isEmpty() ? status.backupError() : status.reason();
+        return status.state().label() + (reason.isEmpty() ? "" : ": " + Text.printable(reason));
+    }
+
+    /** Rounded up, so that it is a time to which the backup can be restored. */
+    private static String finished(@Nullable Backup backup) {
+        return backup == null
+                ? "-"
+                : Instant.ofEpochSecond(Math.ceilDiv(backup.finishedMillis(), 1000))
+                        .toString();
+    }
+
+    private static String orDash(String text) {
+        return text.isEmpty() ? "-" : text;
+    }
+
+    void list(List<SqlApi.Status> all) {
+        screen.table(
+                "DATABASE VERSION HOME SURVIVES PRIMARY TIMELINE BACKUP STATE",
+                all.stream()
+                        .map(each -> List.of(
+                                each.name(),
+                                each.major(),
+                                each.home(),
+                                each.survive(),
+                                orDash(each.primary()),
+                                each.timeline(),
+                                finished(each.lastBackup()),
+                                state(each))));
+    }
+
+    void show(SqlApi.Details details) {
+        list(List.of(details.status()));
+        screen.print("");
+        screen.table(
+                "NODE REGION VOTES POSITION LAG STATE",
+                details.status().members().stream()
+                        .map(each -> List.of(
+                                each.node(),
+                                orDash(each.region()),
+                                each.votes() ? "yes" : "no",
+                                orDash(each.position()),
+                                each.lagBytes() == null ? "-" : Formats.bytes(each.lagBytes()),
+                                each.activity()
+                                        + (each.error().isEmpty() ? "" : ": " + Text.printable(each.error())))));
+        screen.print("");
+        screen.print("A commit waits for " + Formats.count(details.status().quorum() - 1L, "standby") + ".");
+        Spec spec = details.spec();
+        screen.print(
+                spec.retentionMillis() == 0
+                        ? "Backups are off."
+                        : "Backups: every " + Formats.duration(spec.backupIntervalMillis()) + ", kept for "
+                                + Formats.duration(spec.retentionMillis())
+                                + (details.backups().isEmpty()
+                                        ? "; none yet."
+                                        : "; restorable from "
+                                                + finished(details.backups().getFirst()) + "."));
+        spec.parameters().forEach((name, value) -> screen.print(name + " = " + Text.printable(value)));
+        SqlApi.Contents contents = details.contents();
+        if (contents != null) {
+            screen.print("Size: " + Formats.bytes(contents.bytes()) + ".");
+            if (!contents.pendingRestart().isEmpty()) {
+                screen.print("Pending restart: " + Formats.list(contents.pendingRestart()) + ".");
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** {@code meridian sql}. */
+@NullMarked
+package meridian.postgres.command;
+
+import org.jspecify.annotations.NullMarked;

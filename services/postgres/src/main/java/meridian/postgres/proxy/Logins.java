@@ -1,0 +1,96 @@
+package meridian.postgres.proxy;
+
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import meridian.access.AuditEntry;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.component.NodeContext;
+import meridian.postgres.server.Login;
+import meridian.server.PortConfig;
+
+/** Authenticates clients as Meridian's users. Their password hashes do not suit SCRAM, so the password is sent as it is, within TLS. */
+record Logins(NodeContext node, PortConfig port) {
+    private static final int TIMEOUT_SECONDS = 8;
+
+    /** A port without TLS is on loopback, or the operator has allowed it. */
+    private Caller withoutPassword(Handshake.Hello hello) {
+        boolean open = !node.access().state().enabled();
+        return hello.client()
+                .certificateName()
+                .filter(name -> open || name.equals(hello.user()))
+                .<Caller>map(Caller.Certified::new)
+                .orElse(
+                        hello.address().isLoopbackAddress() || port.tls().isEmpty()
+                                ? Caller.ANONYMOUS
+                                : Caller.UNAUTHENTICATED);
+    }
+
+    boolean needsPassword(Handshake.Hello hello) {
+        return node.access().state().enabled()
+                && node.access().authorizer(withoutPassword(hello)).login().isPresent();
+    }
+
+    /** Blocks. */
+    Caller authenticate(Handshake.Hello hello, Optional<String> password) {
+        SqlState.INVALID_AUTHORIZATION.unless(!hello.user().isEmpty(), "no user name specified in startup packet");
+        Caller caller = password.flatMap(secret -> node.access()
+                        .login(hello.user(), secret, hello.address().getHostAddress())
+                        .completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                        .join())
+                .filter(found -> !found.equals(Caller.ANONYMOUS))
+                .orElseGet(() -> withoutPassword(hello));
+        if (node.access().authorizer(caller).login().isPresent()) {
+            SqlState.CANNOT_CONNECT_NOW.unless(
+                    node.store().group().leader().isPresent(),
+                    "this node cannot check a password without the cluster's majority: use a token");
+            throw audited(
+                    hello,
+                    password.isPresent()
+                            ? SqlState.INVALID_PASSWORD.because(
+                                    "password authentication failed for user \"" + hello.user() + "\"")
+                            : SqlState.INVALID_AUTHORIZATION.because(
+                                    "clients on other machines have to log in: turn access control on"));
+        }
+        return caller;
+    }
+
+    /** By the users and roles that this node has applied. */
+    Login current(Handshake.Hello hello, Caller caller, String database) {
+        Authorizer user = node.access().authorizer(caller);
+        if (user.isOpen()) {
+            return hello.user().equals(Login.ROOT.role()) && hello.address().isLoopbackAddress()
+                    ? Login.ROOT
+                    : Login.OPEN;
+        }
+        return Login.of(hello.user(), user, database);
+    }
+
+    Login authorize(Handshake.Hello hello, Caller caller, String database) {
+        if (current(hello, caller, database).rights() == Login.Rights.NONE) {
+            // It may have been granted a moment ago.
+            node.access().catchUp().join();
+        }
+        Login login = current(hello, caller, database);
+        if (login.rights() == Login.Rights.NONE) {
+            throw audited(
+                    hello,
+                    SqlState.INSUFFICIENT_PRIVILEGE.because("permission denied for database \"" + database + "\""));
+        }
+        SqlState.INVALID_AUTHORIZATION.unless(
+                login.hasValidName(), "this user's name is too long for a PostgreSQL role, or reserved");
+        return login;
+    }
+
+    private SqlState.Raised audited(Handshake.Hello hello, SqlState.Raised error) {
+        node.audit()
+                .record(new AuditEntry(
+                        hello.user(),
+                        hello.address().getHostAddress(),
+                        "Postgres/connect",
+                        hello.database(),
+                        AuditEntry.Outcome.REFUSED,
+                        String.valueOf(error.getMessage())));
+        return error;
+    }
+}

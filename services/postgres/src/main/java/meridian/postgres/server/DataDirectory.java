@@ -1,0 +1,247 @@
+package meridian.postgres.server;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Environment;
+import meridian.cluster.Rpc;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Replica;
+import meridian.server.Refusal;
+
+/**
+ * A replica's files: {@code ID/} for PostgreSQL, and beside it {@code ID.json}, without which the data counts as lost.
+ * The server must be stopped for each method that changes the data.
+ */
+public final class DataDirectory implements AutoCloseable {
+    /** The node relays this socket to the primary. */
+    static final String UPSTREAM = "host=" + Shell.HOME + " port=1 dbname=postgres user=" + Roles.AGENT;
+
+    private static final Rpc.Codec<Identity> JSON = Rpc.Codec.json(Identity.class);
+
+    /** Leaves room for the socket's name within the kernel's limit. */
+    private static final int SOCKET_FOLDER_BYTES_MAX = 90;
+
+    private final Path folder;
+    private final Optional<Process> shortcut;
+    private final Path socketFolder;
+    private final Environment machine;
+    private final Shell shell;
+    private final Timelines timelines;
+    private volatile Optional<Identity> identity;
+
+    /** @param joined the last epoch in which its WAL was a prefix of the primary's, or the primary's itself; 0 for a new database */
+    public record Identity(Replica replica, long joined) {}
+
+    public DataDirectory(Path folder, Installation installation, String user, Environment machine) {
+        this.folder = folder.toAbsolutePath();
+        this.machine = machine;
+        this.shell = new Shell(installation, this.folder, user);
+        this.timelines = new Timelines(walFolder(), machine.disk(), shell);
+        Disk disk = machine.disk();
+        disk.createFolders(folder);
+        disk.hide(folder);
+        shell.grant(folder);
+        this.identity = Optional.of(identityFile(folder))
+                .filter(file -> disk.exists(file) && disk.exists(folder.resolve("data")))
+                .map(disk::read)
+                .map(JSON.decode());
+        this.shortcut = Optional.of(this.folder)
+                .filter(path -> Bytes.utf8(path.toString()).length() > SOCKET_FOLDER_BYTES_MAX)
+                .map(DataDirectory::enter);
+        this.socketFolder = shortcut.map(process -> Path.of("/proc/" + process.pid() + "/cwd"))
+                .orElse(this.folder);
+    }
+
+    /** An idle process, whose working directory has a short name in /proc. It exits with the node. */
+    private static Process enter(Path folder) {
+        try {
+            return new ProcessBuilder("setsid", "cat")
+                    .directory(folder.toFile())
+                    .start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Path identityFile(Path folder) {
+        return Path.of(folder + ".json");
+    }
+
+    /** With the files beside it. */
+    public static void delete(Path folder, Disk disk) {
+        if (disk.exists(folder)) {
+            Shell.asNode("rm -f \"$1\".* && sync \"$1/..\" && rm -rf \"$1\"", folder.toString());
+        }
+    }
+
+    public Shell shell() {
+        return shell;
+    }
+
+    public Timelines timelines() {
+        return timelines;
+    }
+
+    public Path walFolder() {
+        return folder.resolve("data/pg_wal");
+    }
+
+    Path logFile() {
+        return Path.of(folder + ".log");
+    }
+
+    public Path socket() {
+        return socketFolder.resolve(".s.PGSQL.5432");
+    }
+
+    public Path upstreamSocket() {
+        return socketFolder.resolve(".s.PGSQL.1");
+    }
+
+    public SqlSession session(String database, Duration timeout) {
+        return new SqlSession(socket(), database, false, timeout);
+    }
+
+    public Optional<Identity> identity() {
+        return identity;
+    }
+
+    public void identify(Identity next) {
+        machine.disk().replace(identityFile(folder), JSON.encode().apply(next));
+        identity = Optional.of(next);
+    }
+
+    /** Before a change that leaves the data unusable if it is interrupted. */
+    private void invalidate() {
+        identity = Optional.empty();
+        machine.disk().delete(identityFile(folder));
+        machine.disk().forceFolder(folder.resolveSibling(""));
+    }
+
+    public void initialize(Database database) {
+        invalidate();
+        shell.run(
+                "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
+        configure(Parameters.of(database));
+        runSingleUser(Roles.setup(database.name(), database.major()));
+        shell.run("exec initdb --sync-only");
+    }
+
+    /** Also performs crash recovery, and records the parameters that standbys need. */
+    public void runSingleUser(List<String> statements) {
+        byte[] input = statements.stream()
+                .map(each -> each + ";\n\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+        shell.pipe(
+                process -> {
+                    try (OutputStream stream = process.getOutputStream()) {
+                        stream.write(input);
+                    }
+                    return true;
+                },
+                "exec postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0 postgres >/dev/null");
+    }
+
+    /** The old data is kept until the copy is complete. */
+    public void cloneFromPrimary() {
+        try {
+            shell.run(
+                    "rm -rf $HOME/clone; exec pg_basebackup --dbname \"$1\" --pgdata $HOME/clone --checkpoint fast --no-manifest",
+                    UPSTREAM);
+            invalidate();
+            shell.run("rm -rf $PGDATA; mv $HOME/clone $PGDATA; sync $HOME");
+        } finally {
+            shell.run("rm -rf $HOME/clone");
+        }
+    }
+
+    /** If {@code pg_rewind} finds nothing to do, the replica has not joined the epoch. */
+    public void rewind(long epoch) {
+        String rewind = "exec pg_rewind --source-server \"$1\" --target-pgdata $PGDATA --no-ensure-shutdown";
+        shell.run(rewind + " --dry-run", UPSTREAM);
+        Identity before = identity.orElseThrow();
+        invalidate();
+        shell.run(rewind, UPSTREAM);
+        identify(has("backup_label") ? new Identity(before.replica, epoch) : before);
+    }
+
+    private boolean has(String file) {
+        return machine.disk().exists(folder.resolve("data").resolve(file));
+    }
+
+    /** Also undoes ALTER SYSTEM, which would change only one replica. */
+    public void configure(Map<String, String> parameters) {
+        shell.run("""
+                printf %s "$1" >$HOME/draft; mv $HOME/draft $PGDATA/postgresql.conf
+                printf %s "$2" >$HOME/draft; mv $HOME/draft $PGDATA/pg_hba.conf
+                : >$PGDATA/postgresql.auto.conf""", Parameters.format(parameters), Parameters.HBA);
+    }
+
+    /**
+     * Prepares a start as a standby.
+     *
+     * @return the parameters that have to be higher than these until the primary has lowered them
+     */
+    Map<String, String> prepare(Map<String, String> parameters) {
+        timelines.deleteTrailingPlaceholders();
+        Map<String, String> control = shell.run("exec pg_controldata")
+                .lines()
+                .map(line -> line.split("( setting)?: +", 2))
+                .filter(words -> words.length == 2)
+                .collect(Collectors.toMap(words -> words[0], words -> words[1]));
+        Map<String, String> higher = new TreeMap<>();
+        Parameters.TRACKED.forEach((label, name) -> {
+            String value = control.getOrDefault(label, "0");
+            if (Integer.parseInt(value) > Integer.parseInt(parameters.getOrDefault(name, "0"))) {
+                higher.put(name, value);
+            }
+        });
+        String state = control.getOrDefault("Database cluster state", "");
+        // Only a timeline's own primary may append to it.
+        boolean wasPrimary = !has("standby.signal")
+                && !has("backup_label")
+                && state.matches("in production|shut(ting)? down|in crash recovery");
+        if (wasPrimary && (!state.equals("shut down") || !higher.isEmpty())) {
+            configure(parameters);
+            runSingleUser(List.of());
+            higher.clear();
+        }
+        shell.run(": >$PGDATA/standby.signal; sync $PGDATA");
+        return higher;
+    }
+
+    /** Returns why PostgreSQL would not start with these parameters; empty if it would. The server may be running. */
+    public String check(Map<String, String> parameters) {
+        Refusal.unless(identity.isPresent(), "the replica has no data yet");
+        try {
+            shell.run("""
+                folder=$(mktemp -d -p $HOME); trap 'rm -r $folder' EXIT
+                printf %s "$1" >$folder/postgresql.conf
+                mkdir $folder/global; cp $PGDATA/PG_VERSION $folder; cp $PGDATA/global/pg_control $folder/global
+                mebibytes=$(postgres -C shared_memory_size -D $folder)
+                read -r _ kibibytes _ </proc/meminfo
+                [ $mebibytes -le $((kibibytes / 2048)) ] || { echo "$mebibytes MiB of shared memory are more than half of the machine's" >&2; exit 1; }""", Parameters.format(parameters));
+            return "";
+        } catch (PostgresException e) {
+            return String.valueOf(e.getMessage())
+                    .replaceAll("(; configuration file .*)? \\(exit code \\d+\\)| in file \"\\S+\" line \\d+", "");
+        }
+    }
+
+    @Override
+    public void close() {
+        shortcut.ifPresent(Process::destroy);
+    }
+}

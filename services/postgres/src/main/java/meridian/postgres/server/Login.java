@@ -1,0 +1,64 @@
+package meridian.postgres.server;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.access.Access;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.base.Bytes;
+
+/** A role in PostgreSQL, and the rights that it has to have. */
+public record Login(String role, Rights rights) {
+    /** The resource kind. */
+    public static final String KIND = "database";
+
+    /** For all clients while access control is off, except a local {@code root}. */
+    public static final Login OPEN = new Login("meridian", Rights.ADMIN);
+
+    public static final Login ROOT = new Login(Access.ROOT, Rights.SUPERUSER);
+
+    private static final int NAME_BYTES_MAX = 63;
+
+    public enum Rights {
+        NONE,
+        READ,
+        WRITE,
+        READ_WRITE,
+        ADMIN,
+        SUPERUSER
+    }
+
+    public static Login of(String name, Authorizer user, String database) {
+        if (user.isUnlimited()) {
+            return new Login(name, Rights.SUPERUSER);
+        }
+        return new Login(
+                name,
+                Stream.of(
+                                Permission.Action.ADMIN,
+                                Permission.Action.READ_WRITE,
+                                Permission.Action.READ,
+                                Permission.Action.WRITE)
+                        .filter(action ->
+                                user.use(KIND, action, Bytes.utf8(database)).isEmpty())
+                        .findFirst()
+                        .map(action -> Rights.valueOf(action.name()))
+                        .orElse(Rights.NONE));
+    }
+
+    /** The logins that a database needs. */
+    public static List<Login> all(Access access, String database) {
+        return access.enabled()
+                ? access.users().keySet().stream()
+                        .map(name -> of(name, new Authorizer(access, new Caller.Certified(name)), database))
+                        .filter(login -> login.rights != Rights.NONE && login.hasValidName())
+                        .toList()
+                : List.of(OPEN, ROOT);
+    }
+
+    /** PostgreSQL would truncate a longer name, possibly to that of another user. */
+    public boolean hasValidName() {
+        return Bytes.utf8(role).length() <= NAME_BYTES_MAX && role.matches("(?!pg_|meridian_|public$|none$)\\P{Cc}+");
+    }
+}

@@ -1,0 +1,160 @@
+package meridian.postgres.server;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+
+/**
+ * Runs scripts as PostgreSQL's system user. All changes within its folder go through here, so that a node that runs as root follows no
+ * link that a superuser has planted.
+ */
+public final class Shell {
+    /** The folder as the scripts see it, in {@code $HOME}. The user has no access to its parents, so it inherits a descriptor. */
+    static final String HOME = "/proc/self/fd/9";
+
+    static final String PATH = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
+
+    /** SIGQUIT is an immediate shutdown. When memory runs out, the kernel is to kill PostgreSQL and not the node. */
+    private static final String WRAPPER = """
+            exec 9<"$1"; user=$2; shift 2
+            cd /; umask 077
+            { echo 500 >/proc/self/oom_score_adj; } 2>/dev/null
+            set -- --pdeathsig QUIT setsid sh -ec "$@"
+            [ "$(id -u)" != 0 ] || set -- --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
+            exec setpriv "$@"
+            """;
+
+    private static final int ERROR_LINES = 3;
+
+    private final Installation installation;
+    private final Path folder;
+    private final String user;
+
+    /** Uses a script's standard input and output. */
+    public interface Pipe<T> {
+        T use(Process process) throws IOException;
+    }
+
+    public Shell(Installation installation, Path folder, String user) {
+        this.installation = installation;
+        this.folder = folder;
+        this.user = user;
+    }
+
+    /** Gives a file of the node to the user. */
+    public void grant(Path file) {
+        asNode("[ \"$(id -u)\" != 0 ] || chown -h \"$1\" \"$2\"", user, file.toString());
+    }
+
+    ProcessBuilder builder(String script, String... arguments) {
+        ProcessBuilder builder = command(WRAPPER, folder.toString(), user, script, "sh");
+        builder.command().addAll(List.of(arguments));
+        builder.environment().clear();
+        builder.environment()
+                .putAll(Map.of(
+                        "PATH",
+                        installation.folder() + ":" + PATH,
+                        "HOME",
+                        HOME,
+                        "PGDATA",
+                        HOME + "/data",
+                        "PGUSER",
+                        Roles.AGENT));
+        return builder;
+    }
+
+    /** Returns the script's output. */
+    public String run(String script, String... arguments) {
+        return pipe(Shell::output, script, arguments);
+    }
+
+    /** @throws PostgresException if the script fails, or the thread is interrupted */
+    public <T> T pipe(Pipe<T> pipe, String script, String... arguments) {
+        return execute(builder(script, arguments), pipe);
+    }
+
+    /** As {@link #run}, with the node's own user. */
+    static String asNode(String script, String... arguments) {
+        return execute(command(script, arguments), Shell::output);
+    }
+
+    private static ProcessBuilder command(String script, String... arguments) {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", script, "sh");
+        builder.command().addAll(List.of(arguments));
+        return builder;
+    }
+
+    private static String output(Process process) throws IOException {
+        process.getOutputStream().close();
+        return Bytes.wrap(process.getInputStream().readAllBytes()).toUtf8();
+    }
+
+    /** On a thread of its own: the parent-death signal is tied to a thread, and pipes ignore interrupts. */
+    private static <T> T execute(ProcessBuilder builder, Pipe<T> pipe) {
+        CompletableFuture<Process> started = new CompletableFuture<>();
+        Future<T> result = background(() -> {
+            started.complete(builder.start());
+            return await(started.join(), pipe);
+        });
+        try {
+            return PostgresException.await(result);
+        } finally {
+            started.thenAccept(Shell::kill);
+            result.cancel(true);
+        }
+    }
+
+    private static void kill(Process process) {
+        if (process.isAlive()) {
+            Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                    .toList()
+                    .forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private static <T> T await(Process process, Pipe<T> pipe) throws InterruptedException {
+        Future<String> errors = background(() -> errorLines(process));
+        try {
+            T result = pipe.use(process);
+            if (process.waitFor() != 0) {
+                throw new PostgresException(
+                        PostgresException.await(errors) + " (exit code " + process.exitValue() + ")");
+            }
+            return result;
+        } catch (IOException e) {
+            kill(process);
+            throw new PostgresException(e.getMessage() + ": " + PostgresException.await(errors), e);
+        }
+    }
+
+    /** The last lines, without a server's routine messages. */
+    private static String errorLines(Process process) {
+        Deque<String> last = new ArrayDeque<>();
+        process.errorReader(StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> !line.contains("LOG:  ") || line.contains("parameter \""))
+                .forEach(line -> {
+                    last.add(line.replaceFirst(".*?(FATAL|LOG):  ", ""));
+                    if (last.size() > ERROR_LINES) {
+                        last.remove();
+                    }
+                });
+        return String.join("; ", last);
+    }
+
+    private static <T> Future<T> background(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
+        Thread.ofPlatform().name("postgres-tool").daemon().start(task);
+        return task;
+    }
+}

@@ -1,0 +1,142 @@
+package meridian.postgres.server;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The node's own connection to a server's Unix domain socket, as a superuser. It connects when it has to. */
+public final class SqlSession implements AutoCloseable {
+    private static final int MESSAGE_BYTES_MAX = 1 << 20;
+
+    private final Path socket;
+    private final Map<String, String> parameters;
+    private final Duration timeout;
+    private volatile @Nullable SocketChannel channel;
+
+    SqlSession(Path socket, String database, boolean replication, Duration timeout) {
+        this.socket = socket;
+        this.parameters = Map.of(
+                "user",
+                Roles.AGENT,
+                "database",
+                database,
+                "replication",
+                Boolean.toString(replication),
+                "client_encoding",
+                "UTF8");
+        this.timeout = timeout;
+    }
+
+    public static String literal(String text) {
+        return "E'" + text.replace("\\", "\\\\").replace("'", "''") + "'";
+    }
+
+    public static String identifier(String name) {
+        return '"' + name.replace("\"", "\"\"") + '"';
+    }
+
+    /** Runs the statements in one transaction, and returns their rows. NULL becomes an empty text. */
+    public synchronized List<List<String>> rows(String sql) {
+        CompletableFuture<Boolean> timedOut =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        try {
+            SocketChannel open =
+                    channel == null || !channel.isOpen() ? SocketChannel.open(StandardProtocolFamily.UNIX) : channel;
+            channel = open;
+            timedOut.thenRun(this::close);
+            if (!open.isConnected()) {
+                open.connect(UnixDomainSocketAddress.of(socket));
+                exchange(open, Messages.startup(Messages.VERSION_3, parameters));
+            }
+            return exchange(open, Messages.query(sql));
+        } catch (IOException e) {
+            close();
+            throw new PostgresException(
+                    timedOut.isDone()
+                            ? "PostgreSQL did not respond within " + timeout.toSeconds() + " s"
+                            : Objects.requireNonNullElse(e.getMessage(), "the connection to PostgreSQL was closed"),
+                    e);
+        } finally {
+            timedOut.cancel(false);
+        }
+    }
+
+    /** The first column. */
+    public List<String> values(String sql) {
+        return rows(sql).stream().map(List::getFirst).toList();
+    }
+
+    /** Empty if there is no row. */
+    public String value(String sql) {
+        return values(sql).stream().findFirst().orElse("");
+    }
+
+    boolean holds(String condition) {
+        return value("SELECT " + condition).equals("t");
+    }
+
+    private static List<List<String>> exchange(SocketChannel channel, byte[] request) throws IOException {
+        Channels.newOutputStream(channel).write(request);
+        List<List<String>> rows = new ArrayList<>();
+        for (byte type = 0; type != 'Z'; ) {
+            ByteBuffer head = read(channel, 1 + Integer.BYTES);
+            type = head.get();
+            ByteBuffer body = read(channel, head.getInt() - Integer.BYTES);
+            if (type == 'D') {
+                rows.add(Stream.generate(() -> column(body))
+                        .limit(body.getShort())
+                        .toList());
+            } else if (type == 'E') {
+                throw new IOException(
+                        StandardCharsets.UTF_8.decode(body).toString().replaceFirst("(?s).*?\0M([^\0]*).*", "$1"));
+            }
+        }
+        return rows;
+    }
+
+    private static String column(ByteBuffer row) {
+        byte[] value = new byte[Math.clamp(row.getInt(), 0, row.remaining())];
+        row.get(value);
+        return new String(value, StandardCharsets.UTF_8);
+    }
+
+    private static ByteBuffer read(SocketChannel channel, int length) throws IOException {
+        if (length < 0 || length > MESSAGE_BYTES_MAX) {
+            throw new IOException("PostgreSQL sent a message of " + length + " bytes");
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(length);
+        while (buffer.hasRemaining()) {
+            if (channel.read(buffer) < 0) {
+                throw new EOFException();
+            }
+        }
+        return buffer.flip();
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (channel != null) {
+                channel.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

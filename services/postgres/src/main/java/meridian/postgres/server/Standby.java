@@ -1,0 +1,142 @@
+package meridian.postgres.server;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.base.Poll;
+import meridian.base.Ticker;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Position;
+import meridian.postgres.failover.Replica;
+import meridian.postgres.failover.Report;
+import org.jspecify.annotations.Nullable;
+
+/** What the node does with a server in recovery. */
+public final class Standby {
+    /** A server announces that it is consistent shortly after it has replayed its WAL, or not at all. */
+    private static final Duration CONSISTENCY_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final String IDLE = """
+            count(*) FILTER (WHERE backend_type = 'walreceiver') = 0
+            AND count(*) FILTER (WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval') = 1 FROM pg_stat_activity""";
+
+    private final Server server;
+    private final Ticker ticker;
+
+    /** A position of the primary that is not replayed yet. */
+    private @Nullable Sample pending;
+
+    private volatile @Nullable Sample replayed;
+    private long cleanedEpoch;
+
+    private record Sample(long lsn, long nanos) {}
+
+    public Standby(Server server, Ticker ticker) {
+        this.server = server;
+        this.ticker = ticker;
+    }
+
+    /** The parameters that connect a replica to the primary. */
+    public static Map<String, String> following(Database database, Replica self) {
+        Map<String, String> parameters = Parameters.of(database);
+        parameters.put("primary_conninfo", DataDirectory.UPSTREAM + " application_name=" + self.id());
+        parameters.put("primary_slot_name", Primary.slot(self.node()));
+        if (database.major() >= 17) {
+            parameters.put("sync_replication_slots", "on");
+        }
+        return parameters;
+    }
+
+    /** Without a primary. Queries must not delay the replay, for which a failover waits. */
+    public static Map<String, String> fenced(Database database) {
+        Map<String, String> parameters = Parameters.of(database);
+        parameters.putAll(Map.of("max_standby_streaming_delay", "0", "max_standby_archive_delay", "0"));
+        return parameters;
+    }
+
+    /**
+     * Stops the WAL receiver.
+     *
+     * @return empty until the position is final; unknown if the data is inconsistent without more WAL
+     */
+    public Optional<Position> fence(Database database) {
+        if (server.has(Server.Event.REPLAYED_LOCAL_WAL) && !Poll.until(CONSISTENCY_TIMEOUT, this::isConsistent)) {
+            return Optional.of(Position.UNKNOWN);
+        }
+        if (!isConsistent()) {
+            return Optional.empty();
+        }
+        server.apply(fenced(database));
+        server.sql().rows("SELECT pg_wal_replay_resume()");
+        if (!server.sql().holds(IDLE)) {
+            return Optional.empty();
+        }
+        try (SqlSession replication = new SqlSession(server.data().socket(), "postgres", true, Server.QUERY_TIMEOUT)) {
+            List<String> system = replication.rows("IDENTIFY_SYSTEM").getFirst();
+            return Optional.of(new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2))));
+        }
+    }
+
+    public boolean isConsistent() {
+        return server.has(Server.Event.ACCEPTS_CONNECTIONS);
+    }
+
+    /**
+     * A server that knows a timeline that it has not reached may have flushed more than its position says, and its promotion would write
+     * a wrong history. After a restart the position is exact, and the timeline can be dropped.
+     *
+     * @return whether it has to restart
+     */
+    public boolean dropUnreachedTimelines(Position position) {
+        boolean unreached = position.isKnown() && server.data().timelines().newest() > position.timeline();
+        if (unreached && server.sql().holds("pg_last_wal_receive_lsn() IS NULL")) {
+            server.data().timelines().deleteAfter(position.timeline());
+        }
+        return unreached;
+    }
+
+    public Report follow(Database database, Replica self) {
+        long epoch = database.topology().epoch();
+        Report waiting = new Report(self, epoch, Report.Role.STARTING, Position.UNKNOWN);
+        if (!isConsistent()) {
+            return waiting;
+        }
+        if (cleanedEpoch != epoch) {
+            // Those of a former primary would retain WAL forever.
+            server.sql()
+                    .rows("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active"
+                            + (database.major() >= 17 ? " AND NOT synced" : ""));
+            cleanedEpoch = epoch;
+        }
+        server.apply(following(database, self));
+        return server
+                .sql()
+                .rows(
+                        "SELECT received_tli, pg_last_wal_replay_lsn(), latest_end_lsn FROM pg_stat_wal_receiver WHERE status = 'streaming' AND latest_end_lsn IS NOT NULL")
+                .stream()
+                .findFirst()
+                .map(row -> {
+                    Position position = new Position(Long.parseLong(row.get(0)), Position.parseLsn(row.get(1)));
+                    measure(position.lsn(), new Sample(Position.parseLsn(row.get(2)), ticker.nanos()));
+                    return new Report(
+                            self, epoch, Report.Role.STANDBY, position, 0, List.of(), server.failoverSlots(database));
+                })
+                .orElse(waiting);
+    }
+
+    private void measure(long lsn, Sample primary) {
+        if (lsn >= primary.lsn) {
+            replayed = primary;
+            pending = primary;
+        } else if (pending == null || lsn >= pending.lsn) {
+            replayed = pending;
+            pending = primary;
+        }
+    }
+
+    /** How long ago it learned of the newest position that it has replayed. This compares no clocks. */
+    public Optional<Duration> lag() {
+        return Optional.ofNullable(replayed).map(sample -> ticker.since(sample.nanos));
+    }
+}

@@ -1,0 +1,5 @@
+/** The adapter for PostgreSQL's programs, files and SQL. */
+@NullMarked
+package meridian.postgres.server;
+
+import org.jspecify.annotations.NullMarked;

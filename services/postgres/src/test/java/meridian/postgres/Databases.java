@@ -1,0 +1,115 @@
+package meridian.postgres;
+
+import static meridian.testcluster.Await.await;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import meridian.files.FilesComponent;
+import meridian.postgres.failover.Replica;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.ClusterBuilder;
+import meridian.testcluster.TestCluster;
+import org.assertj.core.api.Assertions;
+
+/** A cluster with the database "shop", which has the table {@code t (n int)}. */
+final class Databases implements AutoCloseable {
+    final TestCluster cluster;
+    final ClusterCommands commands;
+
+    /** @param settings keys of the section {@code postgres} */
+    Databases(ClusterBuilder nodes, String settings) {
+        cluster = nodes.with(ClusterCommands.REQUIRED)
+                .with(new FilesComponent(), new PostgresComponent())
+                .settings("postgres: {" + settings + "}")
+                .start();
+        commands = new ClusterCommands(cluster);
+        commands.done("sql create shop");
+        query(0, "CREATE TABLE t (n int)");
+    }
+
+    static Connection connect(int port, String database, String user, String password) {
+        try {
+            return DriverManager.getConnection(
+                    "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?socketTimeout=30", user, password);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    /** The first column, joined by commas. */
+    static String query(Connection connection, String sql) {
+        try (Statement statement = connection.createStatement();
+                ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null) {
+            List<String> values = new ArrayList<>();
+            while (rows != null && rows.next()) {
+                values.add(rows.getString(1));
+            }
+            return String.join(",", values);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
+    }
+
+    String query(int node, String sql) {
+        return query(port(node), "shop", "any", sql);
+    }
+
+    static String query(int port, String database, String user, String sql) {
+        try (Connection connection = connect(port, database, user, "secret")) {
+            return query(connection, sql);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static void awaitClosed(Connection connection) {
+        await(true, () -> Assertions.catchThrowable(() -> query(connection, "SELECT 1")) != null);
+    }
+
+    int port(int node) {
+        return cluster.port(node, "postgres");
+    }
+
+    Connection open(int node) {
+        return connect(port(node), "shop", "any", "");
+    }
+
+    Health health(int node) {
+        cluster.node(node).access().catchUp().join();
+        return cluster.node(node).use(Provisioning.class).health("shop");
+    }
+
+    /** Waits until all replicas have caught up, and returns the primary's node. */
+    int ready() {
+        Health health = await("all replicas", () -> health(0), each -> each.state() == SqlApi.State.READY);
+        return Integer.parseInt(health.database()
+                        .topology()
+                        .primary()
+                        .orElseThrow()
+                        .node()
+                        .substring(1))
+                - 1;
+    }
+
+    void awaitFailover(int from) {
+        await(
+                "a failover",
+                () -> health((from + 1) % 3),
+                each -> each.commits() && !each.database().topology().isPrimaryOn("n" + (from + 1)));
+    }
+
+    List<Replica> voters() {
+        ready();
+        return health(0).database().topology().recorded().voters();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,209 @@
+package meridian.postgres;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.EOFException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import meridian.component.Buckets;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** With access control. The user anna has the rights that a test grants. */
+@Tag("process")
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class OneNodeTest {
+    private static final List<String> BY_PRIVILEGE = List.of(
+            "SELECT * FROM t",
+            "INSERT INTO t VALUES (1)",
+            "SELECT lo_create(0)",
+            "ALTER TABLE t ALTER n SET DEFAULT 0",
+            "COPY t TO PROGRAM 'true'",
+            "SET ROLE meridian_agent",
+            "SELECT pg_read_file('PG_VERSION')");
+
+    @AutoClose
+    private final Databases shop = new Databases(TestCluster.ofSize(1), "");
+
+    private final ClusterCommands commands = shop.commands;
+
+    @BeforeAll
+    void enable() {
+        commands.enableAccessControl();
+    }
+
+    @AfterEach
+    void revoke() {
+        commands.run("role revoke clerk shop --on database --user root");
+    }
+
+    private void grant(String action) {
+        commands.done("role grant clerk " + action + " shop --on database --user root");
+    }
+
+    private String as(String user, String sql) {
+        return Databases.query(shop.port(0), "shop", user, sql);
+    }
+
+    private List<String> objects(String prefix) {
+        return shop.cluster.node(0).use(Buckets.class).list(Buckets.SYSTEM, "postgres/" + prefix, "", 100);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"admin, 0, 4", "readwrite, 0, 3", "write, 1, 3", "read, 0, 1"})
+    void a_grant_gives_exactly_its_rights(String action, int from, int to) {
+        grant(action);
+
+        List<String> allowed = BY_PRIVILEGE.subList(from, to);
+        allowed.forEach(sql -> as("anna", sql));
+        assertThat(BY_PRIVILEGE)
+                .filteredOn(sql -> !allowed.contains(sql))
+                .allSatisfy(sql ->
+                        assertThatThrownBy(() -> as("anna", sql)).hasMessageFindingMatch("permission denied|must be"));
+    }
+
+    @Test
+    void a_superuser_is_not_the_systems_root_and_the_server_has_no_tcp_port() {
+        as("root", "COPY (SELECT WHERE false) TO PROGRAM 'test $(id -u) != 0'");
+
+        assertThat(as("root", "SHOW listen_addresses")).isEmpty();
+    }
+
+    @Test
+    void a_new_user_does_not_inherit_the_grants_of_a_deleted_one() {
+        Runnable add = () -> Stream.of("user add carl", "user grant carl clerk")
+                .forEach(line -> commands.pipe("secret\nsecret\n", (line + " --user root").split(" ")));
+        grant("read");
+        add.run();
+        as("carl", "SELECT 1");
+        as("root", "GRANT ALL ON t TO carl");
+
+        commands.done("user delete carl --user root");
+        await("", () -> as("root", "SELECT 1 FROM pg_roles WHERE rolname = 'carl'"));
+        add.run();
+
+        assertThatThrownBy(() -> as("carl", "DELETE FROM t")).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void a_wrong_password_is_refused() {
+        assertThatThrownBy(() -> Databases.connect(shop.port(0), "shop", "root", "wrong"))
+                .hasMessageContaining("password authentication failed");
+    }
+
+    @Test
+    void a_user_without_rights_learns_no_names() {
+        for (String name : List.of("shop", "absent", "postgres")) {
+            assertThatThrownBy(() -> Databases.query(shop.port(0), name, "anna", ""))
+                    .hasMessageContaining("permission denied for database \"" + name);
+            List.of(
+                            "create",
+                            "show",
+                            "logs",
+                            "backup",
+                            "restart",
+                            "switchover",
+                            "delete",
+                            "set --home x",
+                            "restore --as x")
+                    .forEach(command -> assertThat(commands.fails("sql " + command + " " + name + " --user anna"))
+                            .contains("Permission denied"));
+        }
+        assertThat(commands.done("sql list --user anna")).doesNotContain("shop");
+    }
+
+    @Test
+    void a_revoked_grant_ends_a_running_query() throws SQLException {
+        grant("read");
+        String sleeping = "SELECT usename FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+        try (Connection anna = Databases.connect(shop.port(0), "shop", "anna", "secret")) {
+            CompletableFuture<String> query = CompletableFuture.supplyAsync(
+                    () -> Databases.query(anna, "SELECT pg_sleep(600)"), Thread::startVirtualThread);
+            await("anna", () -> as("root", sleeping));
+
+            revoke();
+
+            assertThatThrownBy(query::join).hasRootCauseInstanceOf(EOFException.class);
+            await("", () -> as("root", sleeping));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shared_preload_libraries=x, requires the root role",
+        "archive_command=x, is managed",
+        "synchronous_commit=off, is managed",
+        "work_mem=much, invalid value",
+        "shared_buffers=7TB, more than half",
+        "enable_nothing=on, unrecognized"
+    })
+    void a_harmful_parameter_is_refused(String parameter, String error) {
+        grant("admin");
+
+        assertThat(commands.fails("sql set shop " + parameter + " --user anna")).contains(error);
+    }
+
+    @Test
+    void at_the_disk_reserve_transactions_are_read_only() {
+        shop.cluster.setFreeDisk(0, 0.09);
+        try {
+            await("on", () -> as("root", "SHOW transaction_read_only"));
+        } finally {
+            shop.cluster.setFreeDisk(0, 1);
+        }
+        await("off", () -> as("root", "SHOW transaction_read_only"));
+    }
+
+    @Test
+    void expired_backups_are_deleted_with_their_wal_and_the_newest_still_restores() {
+        commands.done("sql backup shop --user root");
+        List<String> old = objects("shop-").stream()
+                .filter(key -> !key.contains("/history/"))
+                .toList();
+        as("root", "INSERT INTO t VALUES (77)");
+        commands.done("sql backup shop --user root");
+
+        commands.done("sql set shop --retention 1s --user root");
+
+        await(List.of(), () -> objects("shop-").stream().filter(old::contains).toList());
+        assertThat(commands.fails("sql restore shop --to 2020-01-01T00:00:00Z --as copy --user root"))
+                .contains("earliest restorable time");
+        commands.done("sql restore shop --as copy --user root");
+        assertThat(Databases.query(shop.port(0), "copy", "root", "SELECT max(n) FROM t"))
+                .isEqualTo("77");
+    }
+
+    @Test
+    void a_deleted_database_leaves_no_files_and_no_objects() {
+        commands.done("sql create gone --user root");
+        commands.done("sql backup gone --user root");
+
+        commands.done("sql delete gone --user root");
+
+        await(List.of(), () -> objects("gone-"));
+        await(
+                0,
+                () -> Objects.requireNonNull(shop.cluster
+                                .dataFolder(0)
+                                .resolve("postgres")
+                                .toFile()
+                                .list((_, name) -> name.startsWith("gone")))
+                        .length);
+    }
+}

@@ -1,0 +1,35 @@
+package meridian.postgres;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import meridian.postgres.failover.Replica;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("process")
+@Timeout(180)
+class PlacementTest {
+    @AutoClose
+    private final Databases shop =
+            new Databases(TestCluster.inRegions("eu", "us", "ap", "ap"), "failback-after: 1s, replace-after: 3s");
+
+    @Test
+    void the_primary_follows_the_home() {
+        shop.commands.done("sql set shop --home us");
+
+        await(1, shop::ready);
+    }
+
+    @Test
+    void the_replica_of_a_lost_node_is_recreated_in_its_region() {
+        int lost = shop.health(0).database().nodes().contains("n3") ? 2 : 3;
+
+        shop.cluster.stop(lost);
+
+        assertThat(shop.voters()).map(Replica::node).containsExactly("n1", "n2", lost == 2 ? "n4" : "n3");
+    }
+}

@@ -1,0 +1,94 @@
+package meridian.postgres.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.cluster.Survival;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Single decisions. The simulation checks their sequences. */
+class CoordinatorTest {
+    private static final Replica EU = new Replica("n1", "eu", "a");
+    private static final Replica US = new Replica("n2", "us", "b");
+    private static final Replica AP = new Replica("n3", "ap", "c");
+    private static final Quorum ALL = new Quorum(List.of(EU, US, AP), 2);
+    private static final Topology RUNNING = new Topology(5, true, EU, "", ALL, ALL, 1);
+    private static final Topology ELECTING = RUNNING.withNextEpoch();
+
+    private static Topology next(Topology topology, Report... reports) {
+        Map<String, Report> byNode = Stream.of(reports)
+                .collect(Collectors.toMap(
+                        each -> Objects.requireNonNull(each.replica()).node(), each -> each));
+        return new Coordinator(topology, "eu", Survival.REGION, List.of("n1", "n2", "n3"), byNode)
+                .next(Set.of(Coordinator.Timeout.values()));
+    }
+
+    private static Report fenced(Replica replica, long epoch, long timeline, long lsn) {
+        return new Report(replica, epoch, Report.Role.FENCED, new Position(timeline, lsn));
+    }
+
+    @Test
+    void a_later_timeline_wins_over_a_longer_one() {
+        assertThat(next(ELECTING, fenced(US, 6, 4, 900), fenced(AP, 6, 5, 100)).primary())
+                .contains(AP);
+    }
+
+    @Test
+    void a_report_of_an_earlier_epoch_does_not_count() {
+        assertThat(next(ELECTING, fenced(US, 6, 5, 100), fenced(AP, 5, 5, 100))).isEqualTo(ELECTING);
+    }
+
+    @Test
+    void a_new_database_does_not_begin_on_a_node_that_it_has_left() {
+        assertThat(next(Topology.after(1), fenced(new Replica("n4", "eu", "d"), 2, 1, 0))
+                        .primary())
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"feed, n1", "other, ''"})
+    void the_primary_returns_home_only_to_a_standby_that_has_its_slots(String slot, String successor) {
+        Report primary = new Report(US, 5, Report.Role.PRIMARY, Position.UNKNOWN, 0, List.of("a"), List.of("feed"));
+        Report home = new Report(EU, 5, Report.Role.STANDBY, Position.UNKNOWN, 0, List.of(), List.of(slot));
+
+        assertThat(next(new Topology(5, true, US, "", ALL, ALL, 1), primary, home)
+                        .successor())
+                .isEqualTo(successor);
+    }
+
+    @Test
+    void the_last_primary_alone_decides() {
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100)).primary()).contains(EU);
+    }
+
+    @Test
+    void a_primary_that_a_quorum_still_follows_is_not_deposed() {
+        assertThat(next(RUNNING, new Report(US, 5, Report.Role.STANDBY, Position.UNKNOWN), fenced(AP, 5, 5, 0)))
+                .isEqualTo(RUNNING);
+    }
+
+    @Test
+    void no_failover_begins_that_could_not_finish() {
+        assertThat(next(RUNNING, fenced(US, 5, 5, 0))).isEqualTo(RUNNING);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"eu, 2", "eu us ap, 2", "eu eu us, 3", "eu eu us us ap, 3", "eu eu eu us ap, 4"})
+    void no_quorum_fits_into_one_region(String regions, int size) {
+        String[] all = regions.split(" ", -1);
+
+        assertThat(Quorum.of(
+                                IntStream.range(0, all.length).mapToObj(i -> new Replica("n" + i, all[i], "r" + i)),
+                                Survival.REGION)
+                        .size())
+                .isEqualTo(size);
+    }
+}
