@@ -1,0 +1,301 @@
+package meridian.zookeeper;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Job;
+import meridian.cluster.Jobs;
+import meridian.cluster.Rpc;
+import meridian.component.BackupSource;
+import meridian.component.ComponentStatus;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.component.Startup;
+import meridian.component.UserApi;
+import meridian.net.NettyTransport;
+import meridian.net.TransportSecurity;
+import meridian.server.AdminHandler;
+import meridian.server.Refusal;
+import meridian.server.TlsFiles;
+import meridian.server.TlsPaths;
+import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
+
+/** ZooKeeper on one node. One job starts the server, collects all servers' reports, and reconfigures the ensemble. */
+final class RunningZooKeeper implements RunningComponent {
+    private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration STARTING_INTERVAL = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
+    private static final double USAGE_WARNING = 0.9;
+
+    private final ZooKeeperConfig config;
+    private final NodeContext node;
+    private final String self;
+    private final Ensembles ensembles;
+    private final ServerFolder folder;
+    private final Rpc<Boolean, ServerApi.Report> reports;
+    private final UserApi api;
+    private final Optional<FirstUse> firstUse;
+    private final Runnable unwatch;
+    private final CompletableFuture<Job> job = new CompletableFuture<>();
+    private volatile boolean wanted;
+    private volatile Optional<ServerProcess> process = Optional.empty();
+    private volatile CompletableFuture<ServerProcess> serving = new CompletableFuture<>();
+    private volatile Map<NodeId, ServerApi.Report> survey = Map.of();
+    private volatile long servedNanos;
+
+    private record Details(String listen, int znodes, int connections) {}
+
+    RunningZooKeeper(ZooKeeperConfig config, NodeContext node) {
+        this.config = config;
+        this.node = node;
+        this.self = node.links().self().name();
+        this.wanted = config.startup() == Startup.ALWAYS;
+        this.servedNanos = node.ports().ticker().nanos();
+        this.folder = new ServerFolder(
+                node.folder().toAbsolutePath().resolve("zookeeper"),
+                node.ports().disk());
+        this.ensembles = new Ensembles(node, config, folder);
+        this.reports = node.cluster()
+                .rpc(
+                        Rpc.Spec.of("zookeeper-report", Boolean.class, ServerApi.Report.class),
+                        _ -> process.map(ServerProcess::report).orElse(ServerApi.Report.NONE));
+        this.api = new ZkOperations(node, this, ensembles).register();
+        // Later a client is better served by another node.
+        this.firstUse = ensembles.current().isEmpty()
+                ? Optional.of(new FirstUse(node, config.port(), this::start))
+                : Optional.empty();
+        job.complete(node.jobs().every("server", IDLE_INTERVAL, this::run));
+        this.unwatch = node.state().watch("", job.join()::trigger);
+        node.access().onChange(() -> process.ifPresent(ServerProcess::accessChanged));
+        node.use(NettyTransport.class).onShape(() -> process.ifPresent(ServerProcess::linksChanged));
+        node.metrics()
+                .observe(this::own)
+                .gauge(
+                        "meridian.zookeeper.connections",
+                        "Client connections of this node's server",
+                        ServerApi.Report::connections)
+                .gauge("meridian.zookeeper.znodes", "Znodes", ServerApi.Report::znodes)
+                .gauge(
+                        "meridian.zookeeper.memory.ratio",
+                        "The used share of the memory for znodes",
+                        ServerApi.Report::usage)
+                .gauge(
+                        "meridian.zookeeper.unavailable",
+                        "1 if ZooKeeper is in use and this node's server does not serve",
+                        report -> survey.isEmpty() || report.isServing() ? 0 : 1)
+                .counter("meridian.zookeeper.requests", "Requests to this node's server", ServerApi.Report::requests);
+    }
+
+    private ServerApi.Report own() {
+        return survey.getOrDefault(node.links().self(), ServerApi.Report.NONE);
+    }
+
+    Map<NodeId, ServerApi.Report> survey() {
+        return reports.callEach(node.cluster().nodes(ClusterMember::isAlive), true, TIMEOUT)
+                .join();
+    }
+
+    Optional<ServerProcess> process() {
+        return process;
+    }
+
+    private void start() {
+        wanted = true;
+        job.thenAccept(Job::trigger);
+    }
+
+    /** Starts ZooKeeper if it is not in use yet. */
+    ServerProcess awaitServing() throws InterruptedException {
+        start();
+        try {
+            return serving.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException _) {
+            throw new Refusal("ZooKeeper does not serve on " + self + ": see meridian status.");
+        }
+    }
+
+    private void run() throws InterruptedException, ExecutionException {
+        if (ensembles.current().isEmpty()) {
+            servedNanos = node.ports().ticker().nanos();
+            job.join().setInterval(wanted ? STARTING_INTERVAL : IDLE_INTERVAL);
+            if (wanted
+                    && !node.isRestoring()
+                    && node.use(GroupControl.class).featureLevel() >= FeatureLevel.SYSTEM_STATE) {
+                ensembles.create();
+            }
+            return;
+        }
+        job.join().setInterval(isOverdue() ? INTERVAL : STARTING_INTERVAL);
+        // A server must not start with the users and roles of an earlier time.
+        if (process.isPresent() || node.access().catchUp().get()) {
+            launch(ensembles.register(folder.name(ensembles::randomName)));
+        }
+        Map<NodeId, ServerApi.Report> all = survey();
+        if (all.getOrDefault(node.links().self(), ServerApi.Report.NONE).isServing() && !node.isRestoring()) {
+            open(process.orElseThrow());
+        } else if (serving.isDone()) {
+            serving = new CompletableFuture<>();
+        }
+        survey = all;
+        if (own().role().equals("leader")) {
+            ensembles.reconcile(process.orElseThrow(), own().membership(), servingIds());
+        }
+    }
+
+    private void launch(Ensemble ensemble) {
+        Ensemble.Server server = Objects.requireNonNull(ensemble.servers().get(self));
+        if (process.map(ServerProcess::launch)
+                .filter(old -> old.id() != server.id() || !old.secret().equals(ensemble.secret()))
+                .isPresent()) {
+            process.orElseThrow().close();
+            process = Optional.empty();
+            servedNanos = node.ports().ticker().nanos();
+        }
+        if (process.isEmpty() && ensemble.mayStart(server)) {
+            Map<Integer, String> addresses = new TreeMap<>(ensemble.membership().addresses());
+            addresses.put(server.id(), server.address());
+            Optional<TlsFiles> nodeTls =
+                    node.use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files)
+                            ? Optional.of(files)
+                            : Optional.empty();
+            process = Optional.of(new ServerProcess(
+                    node,
+                    config.memory(),
+                    new ServerApi.Launch(
+                            self,
+                            server.id(),
+                            ensemble.secret(),
+                            folder.data().toString(),
+                            folder.prepare(ensemble, server.id()).toString(),
+                            new Membership(0, addresses, ensemble.membership().voters()),
+                            config.port().listen().toString(),
+                            config.connectionsMax(),
+                            TlsPaths.of(config.port().tls()),
+                            TlsPaths.of(nodeTls))));
+        }
+    }
+
+    private void open(ServerProcess server) throws InterruptedException, ExecutionException {
+        Jobs.Task listen =
+                () -> server.call(ServerApi.LISTEN, true, START_TIMEOUT).get();
+        if (firstUse.isPresent()) {
+            firstUse.get().handOver(listen);
+        } else {
+            listen.run();
+        }
+        servedNanos = node.ports().ticker().nanos();
+        serving.complete(server);
+        job.join().setInterval(INTERVAL);
+    }
+
+    private boolean isOverdue() {
+        return node.ports().ticker().since(servedNanos).compareTo(START_TIMEOUT) > 0;
+    }
+
+    private Set<Integer> servingIds() {
+        return survey.values().stream()
+                .filter(ServerApi.Report::isServing)
+                .map(ServerApi.Report::id)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        ServerApi.Report own = own();
+        ComponentStatus status = ensembles
+                .current()
+                .map(ensemble -> state(ensemble, own))
+                .orElseGet(() -> wanted
+                        ? described(ComponentStatus.State.STARTING, "waiting for the store")
+                        : described(ComponentStatus.State.IDLE, "starts with its first client"));
+        if (own.usage() > USAGE_WARNING) {
+            status = status.with(Problem.warning(
+                    "ZooKeeper's memory is nearly full on " + self,
+                    "At the limit it refuses writes other than deletes. Delete znodes, or raise zookeeper.memory."));
+        }
+        return Optional.of(
+                status.withDetails(new Details(config.port().listen().toString(), own.znodes(), own.connections())));
+    }
+
+    private ComponentStatus state(Ensemble ensemble, ServerApi.Report own) {
+        String error = process.map(ServerProcess::error).orElse("") + own.bindError();
+        if (!error.isEmpty()) {
+            return new ComponentStatus(ComponentStatus.State.FAILED, error);
+        }
+        if (node.isRestoring() || (own.isServing() && !serving.isDone())) {
+            return described(ComponentStatus.State.STARTING, "opening its port");
+        }
+        if (!own.isServing()) {
+            return described(
+                    isOverdue() ? ComponentStatus.State.FAILED : ComponentStatus.State.STARTING,
+                    servingIds().isEmpty() ? "waiting for a majority of the voters" : "not in sync with the leader");
+        }
+        Set<Integer> voters = own.membership().voters();
+        long up = voters.stream().filter(servingIds()::contains).count();
+        String summary = own.role() + ", " + up + " of " + Formats.count(voters.size(), "voter") + " up";
+        boolean placed = voters.equals(ensembles.wantedVoters(ensemble));
+        return described(
+                up < voters.size()
+                        ? ComponentStatus.State.DEGRADED
+                        : placed ? ComponentStatus.State.READY : ComponentStatus.State.SYNCING,
+                summary);
+    }
+
+    private ComponentStatus described(ComponentStatus.State state, String text) {
+        return new ComponentStatus(state, config.port().listen() + ": " + text);
+    }
+
+    @Override
+    public void requireRemovable(NodeId member) {
+        Refusal.unless(
+                ensembles
+                        .current()
+                        .filter(ensemble -> ensemble.servers().keySet().equals(Set.of(member.name())))
+                        .isEmpty(),
+                "it has the only ZooKeeper server");
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) {
+        return own().isServing()
+                        && ensembles
+                                .current()
+                                .filter(ensemble -> ensemble.isVoter(member.name()))
+                                .isPresent()
+                ? List.of("its vote, which needs a majority of the other voters: see meridian zk servers")
+                : List.of();
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(new EnsembleSource(this, ensembles, folder, self));
+    }
+
+    @Override
+    public Map<String, AdminHandler> pages() {
+        return api.pages();
+    }
+
+    @Override
+    public void close() {
+        unwatch.run();
+        firstUse.ifPresent(FirstUse::close);
+        process.ifPresent(ServerProcess::close);
+    }
+}

@@ -1,0 +1,137 @@
+package meridian.zookeeper;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import meridian.access.Caller;
+import meridian.component.AccessFeed;
+import meridian.component.NodeContext;
+import meridian.net.LinkStatus;
+import meridian.server.ChildJvm;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+import meridian.server.Supervisor;
+import meridian.zookeeper.process.ServerMain;
+
+/** Starts ZooKeeper's process, and is the node's only way to it. */
+final class ServerProcess implements Supervisor.Program, AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
+
+    private final NodeContext node;
+    private final long heapBytes;
+    private final ServerApi.Launch launch;
+    private final Supervisor supervisor;
+    private volatile Optional<Child> child = Optional.empty();
+
+    private record Child(PipeRpc rpc, AccessFeed access) implements Supervisor.Instance {
+        @Override
+        public boolean poll() {
+            return access.poll();
+        }
+
+        /** ZooKeeper has no graceful shutdown. */
+        @Override
+        public void close() {}
+    }
+
+    ServerProcess(NodeContext node, long heapBytes, ServerApi.Launch launch) {
+        this.node = node;
+        this.heapBytes = heapBytes;
+        this.launch = launch;
+        this.supervisor = Supervisor.start(
+                new Supervisor.Settings("zookeeper", ChildJvm.memoryBytesMax(heapBytes), POLL_INTERVAL),
+                this,
+                node.ports());
+    }
+
+    ServerApi.Launch launch() {
+        return launch;
+    }
+
+    @Override
+    public List<String> command() {
+        return ChildJvm.command(heapBytes, List.of(), ServerMain.class);
+    }
+
+    @Override
+    public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
+        PipeRpc rpc = new PipeRpc(process.getOutputStream());
+        Child started = new Child(rpc, new AccessFeed(rpc, node));
+        Thread.ofPlatform().name("zookeeper-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        child = Optional.of(started);
+        started.access.start();
+        rpc.call(ServerApi.START, launch).get();
+        linksChanged();
+        return started;
+    }
+
+    /** It warns, with a stack trace, of each failed connection to a server that is down. */
+    @Override
+    public boolean log(String line) {
+        return line.startsWith("ERROR") || line.startsWith("WARN: fsync") || line.contains("OutOfMemoryError");
+    }
+
+    /** Empty unless it has exited or does not respond. */
+    String error() {
+        return supervisor.status().error();
+    }
+
+    void accessChanged() {
+        child.ifPresent(running -> running.access.changed());
+    }
+
+    /** Returns when the simulated faults are in force. */
+    synchronized void linksChanged() {
+        List<LinkStatus> links = node.links().links();
+        ServerApi.Links shapes = new ServerApi.Links(
+                links.stream()
+                        .filter(link -> link.shape().cut())
+                        .map(link -> link.peer().name())
+                        .collect(Collectors.toSet()),
+                links.stream()
+                        .collect(Collectors.toMap(
+                                link -> link.peer().name(),
+                                link -> 2 * link.shape().delay().toNanos())));
+        call(ServerApi.SET_LINKS, shapes, REPORT_TIMEOUT)
+                .exceptionally(_ -> false)
+                .join();
+    }
+
+    ServerApi.Report report() {
+        return call(ServerApi.REPORT, true, REPORT_TIMEOUT)
+                .exceptionally(_ -> ServerApi.Report.NONE)
+                .join();
+    }
+
+    ZkApi.Znode execute(Caller caller, ZkApi.Operation operation) throws InterruptedException {
+        try {
+            child.orElseThrow().access.send();
+            return call(
+                            ServerApi.EXECUTE,
+                            new ServerApi.Execution(AccessFeed.encode(caller), operation),
+                            Duration.ofMinutes(1))
+                    .get();
+        } catch (ExecutionException e) {
+            throw new Refusal(Objects.requireNonNullElse(
+                    Objects.requireNonNull(e.getCause()).getMessage(), "ZooKeeper did not respond."));
+        }
+    }
+
+    <Q, R> CompletableFuture<R> call(PipeRpc.Method<Q, R> method, Q request, Duration timeout) {
+        return child.map(running ->
+                        running.rpc.call(method, request).orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException("ZooKeeper is starting")));
+    }
+
+    @Override
+    public void close() {
+        supervisor.close();
+    }
+}

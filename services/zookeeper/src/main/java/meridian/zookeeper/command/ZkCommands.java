@@ -1,0 +1,222 @@
+package meridian.zookeeper.command;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.command.ApiCall;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.RemoteCommand;
+import meridian.command.Text;
+import meridian.zookeeper.ZkApi;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code meridian zk}. */
+public final class ZkCommands {
+    /** The first command starts ZooKeeper. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+    private ZkCommands() {}
+
+    public static CommandEntry group(CommandContext context) {
+        return CommandEntry.group(
+                "zk",
+                "Reads and writes znodes in ZooKeeper.",
+                () -> List.of(
+                        CommandEntry.of("ls", () -> new Children(context)),
+                        CommandEntry.of("get", () -> new GetData(context)),
+                        CommandEntry.of("set", () -> new SetData(context)),
+                        CommandEntry.of("rm", () -> new Remove(context)),
+                        CommandEntry.of("watch", () -> new Watch(context)),
+                        CommandEntry.of("servers", () -> new Servers(context)),
+                        CommandEntry.of("recover", () -> new Recover(context))));
+    }
+
+    private abstract static class OnPath extends RemoteCommand {
+        @Parameters(index = "0", paramLabel = "PATH", description = "The znode.")
+        String path = "";
+
+        OnPath(CommandContext context) {
+            super(context);
+        }
+
+        ZkApi.Znode execute(ClusterConnection cluster, ZkApi.Verb verb, String data, long seen) {
+            return ZkApi.EXECUTE.send(
+                    new ClusterConnection(cluster.channel(), TIMEOUT), new ZkApi.Operation(verb, path, data, seen));
+        }
+    }
+
+    @Command(
+            name = "ls",
+            description = "Lists a znode's children.",
+            footer = {"", "Examples:", "  meridian zk ls /"})
+    private static final class Children extends OnPath {
+        Children(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
+            znode.children().stream().map(Text::printable).forEach(screen::print);
+            if (znode.childCount() > znode.children().size()) {
+                screen.remark("These are the first of " + znode.childCount() + ".");
+            }
+        }
+    }
+
+    @Command(
+            name = "get",
+            description = "Prints a znode's data as text.",
+            footer = {"", "Examples:", "  meridian zk get /shop/color"})
+    private static final class GetData extends OnPath {
+        @Option(
+                names = "--output",
+                paramLabel = "FORMAT",
+                description = "text, or json with its version and owner (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        GetData(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
+            switch (output) {
+                case json -> screen.json(ApiCall.JSON.valueToTree(znode));
+                case text -> screen.print(Text.printableLines(znode.data()));
+            }
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = "Sets a znode's data, and creates it and its parents if needed.",
+            footer = {"", "Examples:", "  meridian zk set /shop/color blue"})
+    private static final class SetData extends OnPath {
+        @Parameters(index = "1", paramLabel = "DATA", description = "Text, or - for standard input.")
+        private String data = "";
+
+        SetData(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            execute(cluster, ZkApi.Verb.SET, data.equals("-") ? read(Path.of(data)) : data, 0);
+            screen.print("Set " + path + ".");
+        }
+    }
+
+    @Command(
+            name = "rm",
+            description = "Deletes a znode.",
+            footer = {"", "Examples:", "  meridian zk rm /shop --recursive"})
+    private static final class Remove extends OnPath {
+        @Option(names = "--recursive", description = "With its descendants.")
+        private boolean recursive;
+
+        Remove(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            execute(cluster, recursive ? ZkApi.Verb.DELETE_TREE : ZkApi.Verb.DELETE, "", 0);
+            screen.print("Deleted " + path + ".");
+        }
+    }
+
+    @Command(
+            name = "watch",
+            description =
+                    "Prints a znode's data and children, now and after changes. Changes in quick succession are merged.",
+            footer = {"", "Examples:", "  meridian zk watch /shop"})
+    private static final class Watch extends OnPath {
+        @Option(names = "--count", paramLabel = "N", description = "Exit after this many lines.")
+        private long count = Long.MAX_VALUE;
+
+        Watch(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            long seen = Long.MIN_VALUE;
+            for (long printed = 0; printed < count; ) {
+                ZkApi.Znode znode = execute(cluster, ZkApi.Verb.WATCH, "", seen);
+                if (znode.changed() != seen) {
+                    seen = znode.changed();
+                    screen.print(
+                            seen < 0
+                                    ? "absent"
+                                    : Text.printable("version " + znode.version() + " " + znode.children() + " "
+                                            + znode.data()));
+                    printed++;
+                }
+            }
+        }
+    }
+
+    @Command(
+            name = "servers",
+            description = "Lists the servers of the ensemble.",
+            footer = {"", "Examples:", "  meridian zk servers"})
+    private static final class Servers extends RemoteCommand {
+        Servers(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            screen.table(
+                    "NODE REGION ID VOTES ROLE ZXID ZNODES CONNECTIONS",
+                    Stream.of(ZkApi.SERVERS.send(cluster, true))
+                            .map(each -> List.of(
+                                    each.node(),
+                                    each.region(),
+                                    each.id(),
+                                    each.voter() ? "yes" : "no",
+                                    each.role(),
+                                    each.zxid(),
+                                    each.znodes(),
+                                    each.connections())));
+        }
+    }
+
+    @Command(
+            name = "recover",
+            description =
+                    "Starts a new ensemble from one node's data, or from the files in its folder zookeeper/import.",
+            footer = {"", "Examples:", "  meridian zk recover n1 --accept-data-loss"})
+    private static final class Recover extends RemoteCommand {
+        @Parameters(paramLabel = "NODE", description = "The node whose data is kept.")
+        private String node = "";
+
+        @Option(
+                names = "--accept-data-loss",
+                description = "Confirms that writes which this node lacks are discarded, and all sessions expire.")
+        private boolean accepted;
+
+        Recover(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            if (!accepted) {
+                throw new Failure("This replaces the znodes on all other nodes: confirm it with --accept-data-loss.");
+            }
+            ZkApi.RECOVER.send(cluster, node);
+            screen.print("Starting a new ensemble from the data of " + node
+                    + ". The other nodes keep theirs until it serves: see `zk servers`.");
+        }
+    }
+}

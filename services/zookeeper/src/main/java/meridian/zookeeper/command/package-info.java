@@ -1,0 +1,5 @@
+/** {@code meridian zk}. */
+@NullMarked
+package meridian.zookeeper.command;
+
+import org.jspecify.annotations.NullMarked;

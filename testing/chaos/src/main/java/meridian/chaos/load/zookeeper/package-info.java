@@ -1,0 +1,5 @@
+/** The workload for ZooKeeper. */
+@NullMarked
+package meridian.chaos.load.zookeeper;
+
+import org.jspecify.annotations.NullMarked;
