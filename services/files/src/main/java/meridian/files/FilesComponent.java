@@ -38,7 +38,7 @@ public final class FilesComponent implements Component<FilesConfig> {
 
     @Override
     public List<String> resourceKinds() {
-        return List.of(S3Access.KIND, Buckets.SYSTEM_KIND);
+        return List.of(S3Access.KIND, S3Access.CREATE_KIND, Buckets.SYSTEM_KIND);
     }
 
     @Override

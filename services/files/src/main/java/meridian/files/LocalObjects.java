@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.ObjectSource;
+import meridian.files.meta.BodyEncryption;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Tables;
@@ -44,15 +45,19 @@ record LocalObjects(ObjectStore objects, MetadataSpace metadata) implements Obje
             return Optional.empty();
         }
         ObjectName name = new ObjectName(bucket, key);
+        Runnable request = objects.meta().request();
         try {
             return objects.find(name, "")
-                    .filter(version -> !version.isMarker())
+                    .filter(version -> !version.isMarker() && !BodyEncryption.hasCustomerKey(version.labels()))
                     .map(version -> new StoredObject(
                             version.size(),
                             version.modified(),
                             version.digests().quotedEtag(),
                             version.labels().headers(),
-                            (offset, length) -> read(name, version, offset, length)));
+                            (offset, length) -> {
+                                request.run();
+                                return read(name, version, offset, length);
+                            }));
         } catch (S3Error.Raised e) {
             throw unavailable(e);
         }
@@ -98,6 +103,9 @@ record LocalObjects(ObjectStore objects, MetadataSpace metadata) implements Obje
         if (store.isPresent()) {
             WatchQuery query = new WatchQuery(KeyRange.prefix(Bytes.utf8(prefix)), 0, true, true, false);
             try (Watcher watcher = store.get().watch(query, _ -> news.release())) {
+                while (watcher.isSyncing()) {
+                    news.acquire();
+                }
                 listener.reset();
                 while (watcher.ending().isEmpty() && metadata.ifOpen().equals(store)) {
                     List<String> keys = watcher.poll(BATCH_BYTES).events().stream()

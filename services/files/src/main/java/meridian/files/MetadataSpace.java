@@ -4,14 +4,16 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Replicator;
 import meridian.s3.S3Error;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
+import meridian.store.state.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata space, created on the first client request. */
+/** The metadata space, created on the first client request. It is sharded, unless the cluster did not support that yet. */
 final class MetadataSpace implements Spaces.Listener {
     private static final String NAME = Spaces.INTERNAL + "files";
     private static final long QUOTA_BYTES = 256L << 30;
@@ -19,11 +21,13 @@ final class MetadataSpace implements Spaces.Listener {
     private static final int OPENING_MILLIS_MAX = 15_000;
 
     private final Spaces spaces;
+    private final IntSupplier featureLevel;
     private final CompletableFuture<Store> first = new CompletableFuture<>();
     private volatile Optional<Store> store = Optional.empty();
     private volatile @Nullable Store lastOpened;
 
-    MetadataSpace(Spaces spaces) {
+    MetadataSpace(Spaces spaces, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         this.spaces = spaces;
     }
 
@@ -59,11 +63,13 @@ final class MetadataSpace implements Spaces.Listener {
         for (int left = OPENING_MILLIS_MAX;
                 left > 0 && !first.isDone() && !Thread.currentThread().isInterrupted();
                 left -= POLL_MILLIS) {
-            if (!exists() && creation.isDone()) {
+            int level = featureLevel.getAsInt();
+            if (!exists() && creation.isDone() && level >= FeatureLevel.SPACES) {
                 creation = spaces.create(CreateSpaceRequest.newBuilder()
                         .setName(NAME)
                         .setSurvive("node")
-                        .setQuotaBytes(QUOTA_BYTES)
+                        .setSharded(level >= FeatureLevel.SHARDS)
+                        .setQuotaBytes(level >= FeatureLevel.SHARDS ? 0 : QUOTA_BYTES)
                         .build());
             }
             first.thenApply(_ -> true)

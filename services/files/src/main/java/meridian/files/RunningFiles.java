@@ -14,17 +14,20 @@ import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
+import meridian.component.PendingRestore;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
 import meridian.files.maintenance.ChunkRepair;
 import meridian.files.maintenance.Maintenance;
+import meridian.files.meta.BodyEncryption;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
@@ -40,6 +43,7 @@ import meridian.server.Refusal;
 import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** Wires up the object storage on one node. */
@@ -55,6 +59,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final Volumes volumes;
     private final Maintenance upkeep;
     private final FilesPages pages;
+    private final BucketSource backups;
     private final Optional<StreamingServer> server;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
@@ -75,7 +80,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 .orElse("");
         first = node.use(GroupControl.class);
         Spaces spaces = node.use(Spaces.class);
-        metadata = new MetadataSpace(spaces);
+        metadata = new MetadataSpace(spaces, first::featureLevel);
         volumes = new Volumes(
                 node.folder().resolve("files"),
                 node.ports().disk(),
@@ -85,12 +90,14 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 meta,
                 new Blobs(volumes, node.links(), this::members),
                 new WriterEpochs(meta, node.links().self(), node.ports()),
-                node.ports());
+                node.ports(),
+                new BodyEncryption(node.encryption(), false));
         S3Access access = new S3Access(
                 this,
                 node.ports().clock(),
                 key -> key.under(masterKey),
                 new DefaultKeys(config.extraKeys(), config.port().isOpen()));
+        backups = new BucketSource(objects, metadata);
         upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
         pages = new FilesPages(
                 objects,
@@ -138,7 +145,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     /** Electing the cluster's first leader may take a long time. */
     private void openAtStart() {
         while (!isUsed() && !Thread.currentThread().isInterrupted()) {
-            open();
+            metadata.open();
         }
     }
 
@@ -173,7 +180,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     private List<ClusterMember> members() {
         requireCurrent();
-        return node.cluster().members();
+        return upkeep.members();
     }
 
     @Override
@@ -190,12 +197,18 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     @Override
+    public boolean protectsObjects() {
+        return node.use(GroupControl.class).featureLevel() >= FeatureLevel.OBJECT_LOCK;
+    }
+
+    @Override
     public boolean isUsed() {
         return metadata.exists();
     }
 
     @Override
     public void open() {
+        S3Error.ServiceUnavailable.unless(!node.isRestoring(), PendingRestore.MESSAGE);
         metadata.open();
     }
 
@@ -277,6 +290,11 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         }
         long missing = upkeep.last().missing();
         return missing == 0 ? List.of() : List.of(self + " cannot get " + Formats.count(missing, "chunk"));
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(backups);
     }
 
     @Override

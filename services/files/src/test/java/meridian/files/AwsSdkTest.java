@@ -72,6 +72,28 @@ class AwsSdkTest extends WithFiles {
         return s3.getObjectAsBytes(b -> b.bucket(BOX).key(key)).asUtf8String();
     }
 
+    @Test
+    void lifecycle_rules_skip_a_locked_version() {
+        s3.putBucketVersioning(b -> b.bucket(BOX).versioningConfiguration(c -> c.status("Enabled")));
+        s3.putObjectLockConfiguration(b -> b.bucket(BOX).objectLockConfiguration(c -> c.objectLockEnabled("Enabled")));
+        s3.putBucketLifecycleConfiguration(b -> b.bucket(BOX)
+                .lifecycleConfiguration(c -> c.rules(List.of(LifecycleRule.builder()
+                        .status("Enabled")
+                        .filter(f -> f.prefix(""))
+                        .noncurrentVersionExpiration(n -> n.noncurrentDays(1))
+                        .build()))));
+        List<String> versions = List.of(put("k", "held"), put("k", "expires"), put("k", "current"));
+        s3.putObjectLegalHold(
+                b -> b.bucket(BOX).key("k").versionId(versions.getFirst()).legalHold(hold -> hold.status("ON")));
+
+        new BucketMaintenance(files.objects())
+                .expireAndCount(files.objects().instant().plus(Duration.ofDays(3)));
+
+        assertThat(s3.listObjectVersions(b -> b.bucket(BOX)).versions())
+                .map(each -> each.versionId())
+                .containsOnly(versions.getFirst(), versions.getLast());
+    }
+
     private static void refused(int status, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
@@ -224,7 +246,7 @@ class AwsSdkTest extends WithFiles {
                 501,
                 () -> s3.putObject(
                         b -> b.bucket(BOX).key("k").serverSideEncryption("AES256"), RequestBody.fromString("v")));
-        refused(501, () -> s3.deleteBucketEncryption(b -> b.bucket(BOX)));
+        refused(501, () -> s3.deleteBucketReplication(b -> b.bucket(BOX)));
         assertThat(get("k")).isEmpty();
     }
 

@@ -25,6 +25,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.DiskReserve;
+import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
@@ -34,6 +35,7 @@ import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
 import meridian.files.maintenance.ChunkRepair;
+import meridian.files.meta.BodyEncryption;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
@@ -185,7 +187,8 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                                                     each.getKey().equals(id) ? 0 : 1))))
                                     .toList()),
                     new WriterEpochs(meta, id, Environment.ofMachine()),
-                    Environment.ofMachine());
+                    Environment.ofMachine(),
+                    new BodyEncryption(Encryption.NONE, false));
         }
 
         private Disk.Appender observed(Path file, Disk.Appender appender) {
@@ -227,7 +230,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         }
 
         ChunkRepair.Report upkeep() {
-            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(true);
+            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(true, () -> false);
         }
 
         @Override
@@ -276,6 +279,11 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         public void close() {
             volumes.close();
         }
+    }
+
+    @Override
+    public boolean protectsObjects() {
+        return true;
     }
 
     @Override

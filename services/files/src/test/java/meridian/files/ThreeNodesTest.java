@@ -174,7 +174,7 @@ class ThreeNodesTest {
         @Test
         void a_grant_on_an_unknown_kind_is_refused() {
             assertThat(commands.fails("role grant clerk read box --on bucket --user root"))
-                    .contains("files, keys, space:NAME");
+                    .contains("files, files-create, keys, space:NAME");
         }
 
         @Test
@@ -229,6 +229,8 @@ class ThreeNodesTest {
             assertThat(get(anna)).isEqualTo(200);
 
             commands.done("token revoke " + words[2] + " --user anna");
+            // The majority that acknowledged it need not include the node of the endpoint.
+            assertThat(cluster.node(2).access().catchUp().join()).isTrue();
 
             assertThat(get(anna)).isEqualTo(403);
         }

@@ -28,7 +28,7 @@ import meridian.server.streaming.BulkInput;
  * the query. A version exists once it has its description. Numbers are never used again, because pipelines pin them.
  */
 record ModelStore(NodeContext node) implements Models {
-    private static final String FOLDER = "models/";
+    private static final String FOLDER = Buckets.SYSTEM_MODELS;
     private static final String DESCRIPTION = "model.json";
     private static final List<String> FILES = List.of(QueryWorkerApi.TRAINING_DATA, QueryWorkerApi.MODEL_FILE);
     private static final int MODELS_MAX = 200;

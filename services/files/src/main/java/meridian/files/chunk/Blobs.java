@@ -18,12 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
+import meridian.base.SplitMix;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.cluster.Site;
@@ -70,17 +72,39 @@ public final class Blobs {
     }
 
     public ChunkPlacement placement(String home) {
-        return placement(home, 1);
+        return placement(members.get(), home, 1);
+    }
+
+    /** The nodes that a blob of a home region would be written to now. None while a member is down, so that nothing moves. */
+    public BiFunction<BlobId, String, List<NodeId>> targets() {
+        List<ClusterMember> all = members.get();
+        boolean stable = all.stream().allMatch(member -> member.isAlive() || member.draining());
+        return (id, home) -> stable
+                ? placement(all, home, id.attempt() | 1).fill(List.of()).stream()
+                        .map(Site::node)
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether the node confirms that it has every chunk. */
+    public boolean isOn(NodeId node, Blob blob) {
+        try {
+            blob.chunks()
+                    .forEach(chunk ->
+                            read(new ArrayList<>(List.of(node)), chunk, blob.length(chunk) - 1, blob.length(chunk)));
+            return true;
+        } catch (UncheckedIOException _) {
+            return false;
+        }
     }
 
     /** @param seed orders the live nodes identically on every node */
-    private ChunkPlacement placement(String home, long seed) {
+    private static ChunkPlacement placement(List<ClusterMember> members, String home, long seed) {
         return new ChunkPlacement(
-                members.get().stream()
+                members.stream()
                         .filter(member -> !member.draining())
                         .sorted(Comparator.comparing((ClusterMember member) -> !member.isAlive())
-                                .thenComparingLong(
-                                        member -> seed * member.node().name().hashCode()))
+                                .thenComparingLong(member -> SplitMix.rank(seed, member.node())))
                         .map(ClusterMember::site)
                         .toList(),
                 home);
@@ -91,7 +115,7 @@ public final class Blobs {
         return new Blob(
                 blob.id(),
                 blob.size(),
-                placement(home, blob.id().attempt() | 1).fill(blob.nodes()).stream()
+                placement(members.get(), home, blob.id().attempt() | 1).fill(blob.nodes()).stream()
                         .map(Site::node)
                         .toList());
     }

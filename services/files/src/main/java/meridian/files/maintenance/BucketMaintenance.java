@@ -98,7 +98,7 @@ public record BucketMaintenance(ObjectStore objects) {
         return new Bucket.Usage(
                 0,
                 objects.uploads().parts(upload.id(), 0, Uploads.PARTS_MAX).stream()
-                        .mapToLong(part -> part.blob().size())
+                        .mapToLong(part -> part.size())
                         .sum());
     }
 

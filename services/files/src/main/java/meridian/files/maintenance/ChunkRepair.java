@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
@@ -15,14 +18,16 @@ import meridian.base.Ticker;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
 import meridian.files.chunk.ChunkId;
+import meridian.files.chunk.ChunkPlacement;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.BodyPart;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.Tables;
+import meridian.store.KeyValue;
 
 /**
- * Reconciles this node's chunks with the metadata: restores missing ones, and eventually collects garbage. Not
+ * Reconciles this node's chunks with the metadata: restores missing ones, takes and gives up its share, and eventually collects garbage. Not
  * thread-safe.
  */
 public final class ChunkRepair {
@@ -58,8 +63,11 @@ public final class ChunkRepair {
         this.scrubbedMillis = objects.ports().clock().unixMillis();
     }
 
-    /** @param scrubAll if false, each chunk is scrubbed once a month */
-    public Report run(boolean scrubAll) {
+    /**
+     * @param scrubAll if false, each chunk is scrubbed once a month
+     * @param diskFull while it is, this node takes only blobs that lack a replica
+     */
+    public Report run(boolean scrubAll, BooleanSupplier diskFull) {
         meta.catchUp();
         objects.epochs().rotate();
         long now = objects.ports().clock().unixMillis();
@@ -75,9 +83,17 @@ public final class ChunkRepair {
                 .sum();
         scrubbedMillis = now;
         deadSince.values().removeIf(since -> since == COLLECTED);
+        BiFunction<BlobId, String, List<NodeId>> targets = objects.blobs().targets();
         Map<Boolean, Long> restored = meta.all(Tables.PARTS)
-                .map(BodyPart::of)
-                .map(this::placed)
+                .map(row -> {
+                    BodyPart part = BodyPart.of(row);
+                    List<NodeId> wanted = targets.apply(part.blob().id(), part.home());
+                    return replace(
+                            row,
+                            listed -> listed.blob().nodes().contains(self)
+                                    ? released(listed.blob(), wanted)
+                                    : adopted(listed, diskFull.getAsBoolean() ? List.of() : wanted));
+                })
                 .filter(blob -> blob.nodes().contains(self))
                 .flatMap(blob -> blob.chunks().stream()
                         .filter(chunk -> !volumes.has(chunk))
@@ -92,7 +108,7 @@ public final class ChunkRepair {
                 volumes.compact(Instant.ofEpochMilli(now)));
     }
 
-    /** The order matters: the chunks, then a read barrier, then the epoch, then the row. */
+    /** The order matters: the chunks, then a read barrier, then the epoch, then the row, which {@link MetaStore} reads no older. */
     private int collect(List<ChunkId> page) {
         meta.catchUp();
         Set<BlobId> dead = page.stream()
@@ -108,7 +124,8 @@ public final class ChunkRepair {
 
     private boolean isReferenced(BlobId blob) {
         return meta.get(Tables.part(blob.body(), blob.part()))
-                .filter(row -> BodyPart.of(row).blob().id().equals(blob))
+                .map(row -> BodyPart.of(row).blob())
+                .filter(listed -> listed.id().equals(blob) && listed.nodes().contains(self))
                 .isPresent();
     }
 
@@ -126,29 +143,45 @@ public final class ChunkRepair {
     }
 
     /**
-     * A node adds itself where a replica is missing: first the row, then the data. No node is removed from a row: one
-     * that seems to have left may only have joined recently.
+     * A node adds itself where a replica is missing or its share is: first the row, then the data. It removes no other node: one that
+     * seems to have left may only have joined recently.
      */
-    private Blob placed(BodyPart part) {
-        if (part.blob().nodes().contains(self)) {
-            return part.blob();
-        }
-        Blob wanted = new Blob(
-                part.blob().id(),
-                part.blob().size(),
-                Stream.of(part.blob(), objects.blobs().place(part.blob(), part.home()))
-                        .flatMap(each -> each.nodes().stream())
-                        .distinct()
-                        .toList());
-        if (!wanted.nodes().contains(self)) {
-            return part.blob();
+    private List<NodeId> adopted(BodyPart part, List<NodeId> targets) {
+        List<NodeId> wanted = targets.contains(self)
+                ? List.of(self)
+                : objects.blobs().place(part.blob(), part.home()).nodes();
+        return Stream.concat(part.blob().nodes().stream(), wanted.stream().filter(_ -> wanted.contains(self)))
+                .distinct()
+                .toList();
+    }
+
+    /** A node removes itself once three others are listed and have the data. Its chunks are then garbage. */
+    private List<NodeId> released(Blob blob, List<NodeId> targets) {
+        boolean surplus = targets.size() == ChunkPlacement.REPLICAS
+                && !targets.contains(self)
+                && blob.nodes().containsAll(targets)
+                && targets.stream().allMatch(node -> objects.blobs().isOn(node, blob));
+        return blob.nodes().stream()
+                .filter(node -> !(surplus && node.equals(self)))
+                .toList();
+    }
+
+    /** Decides again if the row changes, so that two nodes cannot each rely on the other. Returns the blob as it is listed then. */
+    private Blob replace(KeyValue row, Function<BodyPart, List<NodeId>> decide) {
+        Blob scanned = BodyPart.of(row).blob();
+        List<NodeId> nodes = decide.apply(BodyPart.of(row));
+        if (nodes.equals(scanned.nodes())) {
+            return scanned;
         }
         return meta.transact(txn -> {
-            Optional<BodyPart> now = txn.get(part.key()).map(BodyPart::of);
-            if (!now.equals(Optional.of(part))) {
-                return now.orElse(part).blob();
+            Optional<KeyValue> now = txn.get(row.key())
+                    .filter(found -> BodyPart.of(found).blob().id().equals(scanned.id()));
+            if (now.isEmpty()) {
+                return new Blob(scanned.id(), scanned.size(), List.of());
             }
-            txn.put(part.key(), part.with(wanted).encode());
+            BodyPart part = BodyPart.of(now.get());
+            Blob wanted = new Blob(scanned.id(), scanned.size(), now.get().equals(row) ? nodes : decide.apply(part));
+            txn.put(row.key(), part.with(wanted).encode());
             return wanted;
         });
     }

@@ -24,6 +24,7 @@ import meridian.component.NodeContext;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.ObjectStore;
 import meridian.raft.Replicator;
+import meridian.spaces.Spaces;
 import org.jspecify.annotations.Nullable;
 
 /** The background jobs of files. Repair runs at the start, at intervals, when the members change, and on request. */
@@ -118,9 +119,18 @@ public final class Maintenance {
         }
     }
 
+    /** A lost member counts as draining, so that its chunks are replicated elsewhere. */
+    public List<ClusterMember> members() {
+        return cluster.members().stream()
+                .map(each -> each.isAlive() || !node.use(Spaces.class).isLost(each.node())
+                        ? each
+                        : new ClusterMember(each.site(), each.liveness(), true, each.roundTrip()))
+                .toList();
+    }
+
     private Epoch epoch() {
         return new Epoch(
-                cluster.members().stream()
+                members().stream()
                         .filter(member -> !member.draining())
                         .map(ClusterMember::site)
                         .toList(),
@@ -146,7 +156,7 @@ public final class Maintenance {
             if (!waiting.isEmpty() && cluster.members().getFirst().site().equals(cluster.self())) {
                 expireAndCount();
             }
-            last = chunks.run(!waiting.isEmpty());
+            last = chunks.run(!waiting.isEmpty(), node.diskAlarm()::wasAtReserve);
             repaired = Optional.of(epoch);
             waiting.forEach(each -> each.complete(last));
         } catch (RuntimeException e) {

@@ -12,14 +12,15 @@ import meridian.store.KeyValue;
  * Metadata row of a blob: a part of an upload, and later of the completed body.
  *
  * @param home home region of the bucket that it was written to
+ * @param size of the plaintext; the blob is longer if it is encrypted
  */
-public record BodyPart(Blob blob, String home, Digests digests, long writtenMillis) {
+public record BodyPart(Blob blob, String home, Digests digests, long writtenMillis, long size) {
     public int number() {
         return blob.id().part();
     }
 
     public BodyPart with(Blob placed) {
-        return new BodyPart(placed, home, digests, writtenMillis);
+        return new BodyPart(placed, home, digests, writtenMillis, size);
     }
 
     public Bytes key() {
@@ -31,15 +32,14 @@ public record BodyPart(Blob blob, String home, Digests digests, long writtenMill
         return digests.write(
                         out.list(blob.nodes(), node -> out.text(node.name())).text(home))
                 .varint(writtenMillis)
+                .varint(blob.size() - size)
                 .toBytes();
     }
 
     public static BodyPart of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
+        Blob blob = new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text())));
         return new BodyPart(
-                new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text()))),
-                in.text(),
-                Digests.read(in),
-                in.varint());
+                blob, in.text(), Digests.read(in), in.varint(), blob.size() - (in.hasMore() ? in.varint() : 0));
     }
 }

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
+import meridian.s3.S3Error;
 import meridian.store.KeyValue;
 
 /**
@@ -32,12 +33,17 @@ public record Bucket(
         return Optional.ofNullable(settings.get(subresource));
     }
 
-    boolean keepsVersions() {
+    public boolean keepsVersions() {
         return "Enabled".equals(settings.get(VERSIONING));
     }
 
     /** @param text empty to delete it */
     public Bucket with(String subresource, String text) {
+        S3Error.InvalidBucketState.unless(
+                !subresource.equals(VERSIONING)
+                        || text.equals("Enabled")
+                        || setting(ObjectLock.SETTING).isEmpty(),
+                "Object Lock requires versioning.");
         Map<String, String> next = new TreeMap<>(settings);
         next.put(subresource, text);
         next.remove(subresource, "");

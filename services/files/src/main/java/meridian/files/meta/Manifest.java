@@ -21,8 +21,8 @@ public record Manifest(long references, Bytes inline, List<Extent> extents) {
         List<Extent> extents = new ArrayList<>();
         long from = 0;
         for (BodyPart part : parts) {
-            extents.add(new Extent(part.number(), from, from + part.blob().size()));
-            from += part.blob().size();
+            extents.add(new Extent(part.number(), from, from + part.size()));
+            from += part.size();
         }
         return new Manifest(1, Bytes.EMPTY, extents);
     }

@@ -1,21 +1,35 @@
 package meridian.files.meta;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.cluster.Table;
 import meridian.s3.S3Error;
+import meridian.store.Freshness;
 import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
+import meridian.store.shard.RoutedStore;
+import org.jspecify.annotations.Nullable;
 
-/** The metadata space. Failures are S3 errors. A request begins with {@link #catchUp}. */
+/**
+ * The metadata space. Failures are S3 errors. A request begins with {@link #catchUp}.
+ *
+ * <p>If the space is sharded, one barrier does not cover the request. Its reads then pass a barrier on each replica that they use,
+ * and another if that replica is behind a revision that the request has seen elsewhere. So a request never sees an effect without
+ * its cause. A request lasts until its thread begins the next one; reads before the first are linearizable.
+ */
 public final class MetaStore extends Table {
+    private static final ThreadLocal<@Nullable AtomicReference<Freshness>> REQUEST = new ThreadLocal<>();
+
     private final Supplier<Store> store;
 
     public MetaStore(Supplier<Store> store) {
@@ -23,13 +37,44 @@ public final class MetaStore extends Table {
     }
 
     @Override
+    public void catchUp() {
+        if (store() instanceof RoutedStore shards) {
+            REQUEST.set(new AtomicReference<>(shards.within(Duration.ZERO)));
+        } else {
+            super.catchUp();
+        }
+    }
+
+    /** Returns an action that continues this thread's request on the thread that runs it. */
+    public Runnable request() {
+        AtomicReference<Freshness> request = REQUEST.get();
+        return () -> REQUEST.set(request);
+    }
+
+    @Override
     protected CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
-        return store().read(query);
+        return store() instanceof RoutedStore shards
+                ? causally(freshness -> shards.read(query, freshness))
+                : store().read(query);
     }
 
     @Override
     protected CompletableFuture<Reply<List<KeyValue>>> readLocal(KeyRange range, int limit) {
-        return store().scan(range, limit);
+        return store() instanceof RoutedStore shards
+                ? causally(freshness -> shards.scan(range, limit, freshness))
+                : store().scan(range, limit);
+    }
+
+    private static <T> CompletableFuture<Reply<T>> causally(Function<Freshness, CompletableFuture<Reply<T>>> read) {
+        AtomicReference<Freshness> request = REQUEST.get();
+        return request == null
+                ? read.apply(Freshness.LINEARIZABLE)
+                : read.apply(request.get()).whenComplete((reply, _) -> {
+                    if (reply instanceof Reply.Done<T> done) {
+                        request.updateAndGet(
+                                before -> before.atLeast(done.header().revision()));
+                    }
+                });
     }
 
     @Override

@@ -1,6 +1,7 @@
 package meridian.files.meta;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
@@ -25,7 +26,8 @@ import meridian.s3.S3Error;
 import meridian.store.KeyValue;
 
 /** Object store. Data is written to disk first; then one transaction makes the object visible. */
-public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Environment ports) {
+public record ObjectStore(
+        MetaStore meta, Blobs blobs, WriterEpochs epochs, Environment ports, BodyEncryption encryption) {
     /** Bodies up to this size are stored inline in the metadata. */
     static final int INLINE_MAX = 16 << 10;
 
@@ -51,6 +53,11 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     /** An open object, readable even if it is deleted now. */
     public record Opened(ObjectVersion version, Manifest manifest, Span span, Map<Integer, BodyPart> parts) {}
 
+    /** The same objects, for a request with another key. */
+    public ObjectStore with(BodyEncryption other) {
+        return new ObjectStore(meta, blobs, epochs, ports, other);
+    }
+
     public Buckets buckets() {
         return new Buckets(meta);
     }
@@ -68,10 +75,12 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         return new Uid(ports.clock().unixMillis(), ports.randomness().nextLong());
     }
 
-    public ObjectVersion put(ObjectName name, Payload payload, ObjectMetadata labels, Precondition condition)
+    public ObjectVersion put(ObjectName name, Payload payload, ObjectMetadata given, Precondition condition)
             throws IOException {
-        Uid body = newId();
-        if (payload.sizeMax() <= INLINE_MAX) {
+        ObjectMetadata labels = encryption.label(given);
+        // Random, so that new bodies do not all go to the last shard.
+        Uid body = new Uid(ports.randomness().nextLong(), ports.randomness().nextLong());
+        if (payload.sizeMax() <= INLINE_MAX && !encryption.ofCustomer()) {
             Bytes bytes = Bytes.wrap(payload.bytes().readNBytes((int) payload.sizeMax()));
             ObjectVersion draft = ObjectVersion.draft(body, bytes.length(), payload.finish(), labels);
             return meta.transact(txn -> {
@@ -82,11 +91,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         return writePart(name, body, 1, payload, (txn, part) -> {
             txn.put(Tables.body(body), Manifest.of(List.of(part)).encode());
             return publish(
-                    txn,
-                    name,
-                    ObjectVersion.draft(body, part.blob().size(), part.digests(), labels),
-                    condition,
-                    Origin.Put);
+                    txn, name, ObjectVersion.draft(body, part.size(), part.digests(), labels), condition, Origin.Put);
         });
     }
 
@@ -94,15 +99,29 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     <T> T writePart(ObjectName name, Uid body, int number, Payload payload, BiFunction<Table.Txn, BodyPart, T> commit)
             throws IOException {
         String home = buckets().get(name.bucket()).home();
+        return commitPart(
+                epoch -> {
+                    BlobId id =
+                            new BlobId(body, number, epoch, ports.randomness().nextLong());
+                    Blob blob = encryption.write(blobs, id, home, payload.bytes(), payload.sizeMax());
+                    return new BodyPart(
+                            blob,
+                            home,
+                            encryption.conceal(payload.finish()),
+                            ports.clock().unixMillis(),
+                            encryption.plainSize(blob));
+                },
+                commit);
+    }
+
+    interface PartWriter {
+        BodyPart write(long epoch) throws IOException;
+    }
+
+    <T> T commitPart(PartWriter writer, BiFunction<Table.Txn, BodyPart, T> commit) throws IOException {
         long epoch = epochs.enter();
         try {
-            Blob blob = blobs.write(
-                    new BlobId(body, number, epoch, ports.randomness().nextLong()),
-                    home,
-                    payload.bytes(),
-                    payload.sizeMax());
-            BodyPart part =
-                    new BodyPart(blob, home, payload.finish(), ports.clock().unixMillis());
+            BodyPart part = writer.write(epoch);
             return meta.transact(txn -> {
                 S3Error.RequestTimeout.unless(
                         txn.get(Tables.epoch(epoch)).isPresent(), "The upload took too long and was aborted.");
@@ -117,7 +136,12 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     ObjectVersion publish(Table.Txn txn, ObjectName name, ObjectVersion draft, Precondition condition, Origin how) {
         VersionStack stack = new VersionStack(meta, txn, name);
         condition.check(stack.newest());
-        return announce(txn, stack.bucket, "ObjectCreated:" + how, name, stack.push(draft, now(), how == Origin.Copy));
+        ObjectVersion locked = draft.with(ObjectLock.ofNewVersion(stack.bucket, draft.labels(), instant()));
+        return announce(txn, stack.bucket, "ObjectCreated:" + how, name, stack.push(locked, now(), how == Origin.Copy));
+    }
+
+    public Instant instant() {
+        return Instant.ofEpochMilli(ports.clock().unixMillis());
     }
 
     private long now() {
@@ -148,6 +172,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
             Precondition condition) {
         return meta.transact(txn -> {
             ObjectVersion original = ObjectVersion.of(txn.unchanged(row(source, id)));
+            encryption.require(original.labels());
             return publish(txn, target, original.with(labels.apply(original)), condition, Origin.Copy);
         });
     }
@@ -157,10 +182,19 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
      * @return the new marker, or the deleted version
      */
     public Optional<ObjectVersion> delete(ObjectName name, String id, Precondition condition) {
+        return delete(name, id, condition, false);
+    }
+
+    /** @param bypass whether a retention in governance mode is ignored */
+    public Optional<ObjectVersion> delete(ObjectName name, String id, Precondition condition, boolean bypass) {
         return meta.transact(txn -> {
             VersionStack stack = new VersionStack(meta, txn, name);
             Optional<KeyValue> row = VersionStack.find(meta, name, id);
             condition.check(row.map(ObjectVersion::of));
+            row.filter(_ -> !id.isEmpty())
+                    .map(ObjectVersion::of)
+                    .ifPresent(
+                            version -> ObjectLock.of(version.labels().headers()).requireDeletable(instant(), bypass));
             return id.isEmpty() && stack.bucket.setting(Bucket.VERSIONING).isPresent()
                     ? Optional.of(announce(
                             txn,
@@ -209,14 +243,20 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     public Opened open(ObjectName name, String id, BiFunction<ObjectVersion, Manifest, Span> wanted) {
         for (int sample = 0; sample < POLLS_MAX; sample++) {
             ObjectVersion version = get(name, id);
-            Optional<Opened> opened = meta.get(Tables.body(version.body()))
-                    .map(Manifest::of)
-                    .flatMap(manifest -> open(version, manifest, wanted.apply(version, manifest)));
+            encryption.require(version.labels());
+            Optional<Opened> opened = open(version, wanted);
             if (opened.isPresent()) {
                 return opened.get();
             }
         }
         throw S3Error.SlowDown.because("Too many concurrent changes to this object.");
+    }
+
+    /** Empty if the version has been deleted. */
+    Optional<Opened> open(ObjectVersion version, BiFunction<ObjectVersion, Manifest, Span> wanted) {
+        return meta.get(Tables.body(version.body()))
+                .map(Manifest::of)
+                .flatMap(manifest -> open(version, manifest, wanted.apply(version, manifest)));
     }
 
     private Optional<Opened> open(ObjectVersion version, Manifest manifest, Span span) {
@@ -255,7 +295,8 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
             public byte[] next() {
                 if (!chunks.hasNext()) {
                     Manifest.Extent extent = extents.next();
-                    chunks = blobs.read(
+                    chunks = encryption.read(
+                            blobs,
                             Objects.requireNonNull(opened.parts.get(extent.part()))
                                     .blob(),
                             Math.max(0, span.from - extent.from()),

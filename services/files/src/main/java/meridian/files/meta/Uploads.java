@@ -18,7 +18,7 @@ public record Uploads(ObjectStore objects) {
     private static final int GAPS_MAX = 100;
 
     public Upload create(ObjectName name, ObjectMetadata labels, String algorithm, boolean fullObject) {
-        Upload upload = new Upload(name, objects.newId(), labels, algorithm, fullObject);
+        Upload upload = new Upload(name, objects.newId(), objects.encryption().label(labels), algorithm, fullObject);
         objects.meta().update(txn -> {
             Buckets.get(txn, name.bucket());
             txn.put(upload.key(), upload.encode());
@@ -42,6 +42,7 @@ public record Uploads(ObjectStore objects) {
 
     public BodyPart putPart(Upload upload, int number, Payload payload) throws IOException {
         S3Error.InvalidArgument.unless(number >= 1 && number <= PARTS_MAX, "Part numbers must be 1 to 10000.");
+        objects.encryption().require(upload.labels());
         return objects.writePart(upload.name(), upload.id(), number, payload, (txn, part) -> {
             requireOpen(txn, upload);
             return part;
@@ -80,9 +81,7 @@ public record Uploads(ObjectStore objects) {
                     .toList();
             S3Error.InvalidPart.unless(parts.size() == etags.size(), "A part is missing, or has another ETag.");
             S3Error.EntityTooSmall.unless(
-                    parts.stream()
-                            .limit(parts.size() - 1L)
-                            .allMatch(part -> part.blob().size() >= PART_BYTES_MIN),
+                    parts.stream().limit(parts.size() - 1L).allMatch(part -> part.size() >= PART_BYTES_MIN),
                     "Each part but the last must have at least 5 MiB.");
             List<KeyRange> unused = all.stream()
                     .map(BodyPart::number)

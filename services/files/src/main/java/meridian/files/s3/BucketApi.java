@@ -14,7 +14,7 @@ import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
 /** Bucket operations. */
-record BucketApi(ObjectStore objects, S3Access access) {
+record BucketApi(ObjectStore objects, S3Access access, ObjectLockApi locks) {
     private static final int PAGE_MAX = 10_000;
 
     void list(S3Request request) throws IOException {
@@ -70,15 +70,17 @@ record BucketApi(ObjectStore objects, S3Access access) {
         S3Error.InvalidLocationConstraint.unless(
                 isRegion || requested.matches("|everywhere|[a-z]{2}-[a-z]+-\\d"), "No node is in that region.");
         objects.buckets()
-                .create(new Bucket(
-                        request.name.bucket(),
-                        request.user(),
-                        access.clock().unixMillis(),
-                        isRegion ? requested : "",
-                        AclApi.isPublic(request.header(AclApi.HEADER).orElse(""))
-                                ? Map.of(AclApi.HEADER, AclApi.PUBLIC_READ)
-                                : Map.of(),
-                        Bucket.Usage.NONE));
+                .create(locks.ofCreation(
+                        request,
+                        new Bucket(
+                                request.name.bucket(),
+                                request.user(),
+                                access.clock().unixMillis(),
+                                isRegion ? requested : "",
+                                AclApi.isPublic(request.header(AclApi.HEADER).orElse(""))
+                                        ? Map.of(AclApi.HEADER, AclApi.PUBLIC_READ)
+                                        : Map.of(),
+                                Bucket.Usage.NONE)));
         request.response().set("Location", "/" + request.name.bucket());
         request.respond(200);
     }

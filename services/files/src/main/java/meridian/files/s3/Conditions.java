@@ -15,7 +15,12 @@ final class Conditions {
     private Conditions() {}
 
     static ObjectStore.Precondition ofWrite(S3Request request) {
-        return ofWrite(request.header("if-match"), request.header("if-none-match"));
+        return there -> {
+            ofWrite(request.header("if-match"), request.header("if-none-match")).check(there);
+            S3Error.AccessDenied.unless(
+                    !request.createsOnly || there.stream().allMatch(ObjectVersion::isMarker),
+                    "The object exists, and this user may only create objects.");
+        };
     }
 
     static ObjectStore.Precondition ofWrite(Optional<String> match, Optional<String> noneMatch) {

@@ -1,10 +1,5 @@
 package meridian.files.s3;
 
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.io.SequenceInputStream;
-import java.util.Enumeration;
-import java.util.Iterator;
 import java.util.Optional;
 import meridian.access.Permission;
 import meridian.files.meta.ObjectStore;
@@ -12,6 +7,7 @@ import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.streaming.PieceInput;
 
 /** @param version empty for the newest */
 record CopySource(ObjectName name, String version) {
@@ -36,21 +32,9 @@ record CopySource(ObjectName name, String version) {
         }
     }
 
-    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else.
     static Payload payload(ObjectStore objects, ObjectStore.Opened opened, Optional<ChecksumKind> checksum) {
-        Iterator<byte[]> pieces = objects.read(opened);
         return new HashedPayload(
-                new SequenceInputStream(new Enumeration<InputStream>() {
-                    @Override
-                    public boolean hasMoreElements() {
-                        return pieces.hasNext();
-                    }
-
-                    @Override
-                    public InputStream nextElement() {
-                        return new ByteArrayInputStream(pieces.next());
-                    }
-                }),
+                new PieceInput(objects.read(opened)),
                 opened.span().to() - opened.span().from(),
                 checksum,
                 (_, _) -> {});

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.files.meta.BodyEncryption;
 import meridian.files.meta.BodyPart;
 import meridian.files.meta.Manifest;
 import meridian.files.meta.ObjectStore;
@@ -17,13 +18,14 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 
 /** GetObject and HeadObject. */
-record DownloadApi(ObjectStore objects) {
+record DownloadApi(ObjectStore objects, EncryptionApi sse) {
     static final DateTimeFormatter HTTP_TIME = DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US)
             .withZone(ZoneOffset.UTC);
     private static final Pattern RANGE = Pattern.compile("bytes=(?:(\\d{1,18})-(\\d{0,18})|-(\\d{1,18}))");
 
     void get(S3Request request) throws IOException {
-        ObjectStore.Opened opened = open(request);
+        ObjectStore keyed = sse.objects(request);
+        ObjectStore.Opened opened = open(keyed, request);
         ObjectVersion version = opened.version();
         ObjectStore.Span span = opened.span();
         S3Access.require(!request.needsPublicAcl || AclApi.isPublic(version));
@@ -43,10 +45,10 @@ record DownloadApi(ObjectStore objects) {
             request.response()
                     .set("Content-Range", "bytes " + span.from() + "-" + (span.to() - 1) + "/" + version.size());
         }
-        request.exchange.respond(partial ? 206 : 200, span.to() - span.from(), objects.read(opened));
+        request.exchange.respond(partial ? 206 : 200, span.to() - span.from(), keyed.read(opened));
     }
 
-    private ObjectStore.Opened open(S3Request request) {
+    private static ObjectStore.Opened open(ObjectStore objects, S3Request request) {
         ObjectName name = request.isAnonymous()
                 ? Website.page(objects.buckets().get(request.name.bucket()), request)
                 : request.name;
@@ -99,7 +101,11 @@ record DownloadApi(ObjectStore objects) {
                 .set("Accept-Ranges", "bytes")
                 .set("ETag", version.digests().quotedEtag())
                 .set("Last-Modified", HTTP_TIME.format(version.modified()));
-        version.labels().withHeader(AclApi.HEADER, "").headers().forEach(request.response()::set);
+        version.labels()
+                .withHeader(AclApi.HEADER, "")
+                .withHeader(BodyEncryption.KEY_CHECK, "")
+                .headers()
+                .forEach(request.response()::set);
         ObjectHeaders.KEPT.stream()
                 .filter(name -> request.query.containsKey("response-" + name))
                 .forEach(name -> request.response().set(name, request.parameter("response-" + name)));

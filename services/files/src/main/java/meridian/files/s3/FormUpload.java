@@ -21,6 +21,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.access.Permission;
 import meridian.base.Bytes;
+import meridian.files.meta.ObjectLock;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
@@ -30,7 +31,7 @@ import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
 /** PostObject: an upload from a browser's form, within what a signed policy allows. */
-record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
+record FormUpload(ObjectStore objects, S3Access access, Quotas quotas, EncryptionApi sse) {
     private static final Pattern BOUNDARY = Pattern.compile("multipart/form-data; *boundary=\"?([^\";]{1,70})");
     private static final Pattern NAMES = Pattern.compile("; name=\"([^\"]*)\"(?:; filename=\"([^\"]*)\")?");
     private static final Set<String> UNCHECKED =
@@ -67,6 +68,7 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
                 fields);
         S3Access.require(!name.key().isEmpty() && access.may(request.signed.caller(), Permission.Action.WRITE, name));
         quotas.requireCapacity(name.bucket());
+        ObjectLock.of(fields).requireFuture(objects.instant());
         fields.put(AclApi.HEADER, field.apply("acl"));
         if (AclApi.isPublic(field.apply("acl"))) {
             access.requireMayPublish(request.signed.caller(), name);
@@ -91,7 +93,8 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
         respond(
                 request,
                 name,
-                objects.put(name, file, ObjectHeaders.labels(fields), ObjectStore.Precondition.NONE),
+                sse.objects(request, each -> Optional.ofNullable(fields.get(each)))
+                        .put(name, file, ObjectHeaders.labels(fields), ObjectStore.Precondition.NONE),
                 field);
     }
 

@@ -27,7 +27,7 @@ import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
 /** Multipart upload operations. */
-record MultipartApi(ObjectStore objects, S3Access access) {
+record MultipartApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
     private static final String FULL_OBJECT = "FULL_OBJECT";
     private static final String COMPOSITE = "COMPOSITE";
     private static final Pattern SOURCE_RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
@@ -53,7 +53,8 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                 .orElse(kind.equals(Optional.of(ChecksumKind.CRC64NVME)));
         S3Error.InvalidRequest.unless(
                 !full || kind.filter(ChecksumKind::isCrc).isPresent(), "A full-object checksum must be a CRC.");
-        Upload upload = objects.uploads()
+        Upload upload = sse.objects(request)
+                .uploads()
                 .create(
                         request.name,
                         ObjectHeaders.labels(request.headers()),
@@ -68,9 +69,11 @@ record MultipartApi(ObjectStore objects, S3Access access) {
     void part(S3Request request) throws IOException {
         Upload upload = upload(request);
         Optional<ChecksumKind> kind = ChecksumKind.parse(upload.algorithm());
+        ObjectStore from = sse.sourceObjects(request);
         Optional<Payload> copied = CopySource.of(request, access, objects)
-                .map(source -> CopySource.payload(objects, open(request, source), kind));
-        BodyPart part = objects.uploads()
+                .map(source -> CopySource.payload(from, open(from, request, source), kind));
+        BodyPart part = sse.objects(request)
+                .uploads()
                 .putPart(
                         upload,
                         request.number("partNumber", 0, Integer.MAX_VALUE),
@@ -84,7 +87,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         request.respond(200);
     }
 
-    private ObjectStore.Opened open(S3Request request, CopySource source) {
+    private static ObjectStore.Opened open(ObjectStore objects, S3Request request, CopySource source) {
         return objects.open(source.name(), source.version(), (version, _) -> {
             CopySource.check(request, version);
             return request.header("x-amz-copy-source-range")
@@ -140,16 +143,13 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         parts.stream()
                 .limit(most)
                 .forEach(part -> describe(
-                        result.child("Part")
-                                .add("PartNumber", part.number())
-                                .add("Size", part.blob().size()),
-                        part));
+                        result.child("Part").add("PartNumber", part.number()).add("Size", part.size()), part));
         return result;
     }
 
     void attributes(S3Request request) throws IOException {
-        ObjectStore.Opened opened =
-                objects.open(request.name, request.parameter("versionId"), (_, _) -> new ObjectStore.Span(0, 0));
+        ObjectStore.Opened opened = sse.objects(request)
+                .open(request.name, request.parameter("versionId"), (_, _) -> new ObjectStore.Span(0, 0));
         ObjectVersion version = opened.version();
         Xml result = Xml.result("GetObjectAttributesResponse")
                 .add("ETag", version.digests().etag())
@@ -197,6 +197,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                                     Conditions.ofWrite(request));
                 });
         request.addVersionHeader(version);
+        sse.describe(request, version.labels());
         request.addExpirationHeader(objects.buckets().get(request.name.bucket()), version);
         request.respond(result("CompleteMultipartUploadResult", request)
                 .add("Location", SigV4.encodePath(request.path))
@@ -215,9 +216,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         request.header("x-amz-mp-object-size")
                 .ifPresent(size -> S3Error.InvalidRequest.unless(
                         S3Request.number(size)
-                                == parts.stream()
-                                        .mapToLong(part -> part.blob().size())
-                                        .sum(),
+                                == parts.stream().mapToLong(part -> part.size()).sum(),
                         "The parts do not add up to x-amz-mp-object-size."));
         return ChecksumKind.parse(upload.algorithm())
                 .map(kind -> {
@@ -226,9 +225,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                     for (BodyPart part : parts) {
                         byte[] own = Base64.getDecoder().decode(part.digests().checksum());
                         composite.update(own);
-                        full = upload.fullObject()
-                                ? kind.combine(full, own, part.blob().size())
-                                : full;
+                        full = upload.fullObject() ? kind.combine(full, own, part.size()) : full;
                     }
                     String checksum =
                             Base64.getEncoder().encodeToString(upload.fullObject() ? full : composite.digest());

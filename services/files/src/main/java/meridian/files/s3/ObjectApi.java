@@ -16,7 +16,7 @@ import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
 /** Writes, copies, tags and deletes objects. */
-record ObjectApi(ObjectStore objects, S3Access access) {
+record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
     private static final int DELETES_MAX = 1000;
     private static final int DELETES_AT_ONCE = 32;
 
@@ -34,8 +34,8 @@ record ObjectApi(ObjectStore objects, S3Access access) {
                     .addUnlessEmpty("ChecksumType", copy.digests().checksumType()));
             return;
         }
-        ObjectVersion version = objects.put(
-                request.name, HashedPayload.of(request, Optional.empty()), labels, Conditions.ofWrite(request));
+        ObjectVersion version = sse.objects(request)
+                .put(request.name, HashedPayload.of(request, Optional.empty()), labels, Conditions.ofWrite(request));
         addHeaders(request, version);
         request.addChecksumHeader(version.digests());
         if (!version.digests().algorithm().isEmpty()) {
@@ -50,7 +50,7 @@ record ObjectApi(ObjectStore objects, S3Access access) {
         objects.buckets().find(request.name.bucket()).ifPresent(bucket -> request.addExpirationHeader(bucket, written));
     }
 
-    /** Data is copied only if it needs another placement or checksum. */
+    /** Data is copied only if it needs another placement or checksum, or if a customer key is involved. */
     private ObjectVersion copy(S3Request request, CopySource source, ObjectMetadata given) throws IOException {
         Function<ObjectVersion, ObjectMetadata> labels = original -> {
             CopySource.check(request, original);
@@ -62,7 +62,11 @@ record ObjectApi(ObjectStore objects, S3Access access) {
         };
         Optional<ChecksumKind> checksum =
                 request.header("x-amz-checksum-algorithm").flatMap(ChecksumKind::parse);
+        ObjectStore from = sse.sourceObjects(request);
+        ObjectStore to = sse.objects(request);
         if (checksum.isEmpty()
+                && !from.encryption().ofCustomer()
+                && !to.encryption().ofCustomer()
                 && objects.buckets()
                         .get(source.name().bucket())
                         .home()
@@ -70,11 +74,11 @@ record ObjectApi(ObjectStore objects, S3Access access) {
             return objects.copy(source.name(), source.version(), request.name, labels, Conditions.ofWrite(request));
         }
         ObjectStore.Opened opened =
-                objects.open(source.name(), source.version(), (version, _) -> new ObjectStore.Span(0, version.size()));
-        return objects.put(
+                from.open(source.name(), source.version(), (version, _) -> new ObjectStore.Span(0, version.size()));
+        return to.put(
                 request.name,
                 CopySource.payload(
-                        objects,
+                        from,
                         opened,
                         checksum.or(() ->
                                 ChecksumKind.parse(opened.version().digests().algorithm()))),
@@ -93,7 +97,8 @@ record ObjectApi(ObjectStore objects, S3Access access) {
                         Conditions.ofDelete(
                                 Conditions.ofWrite(request),
                                 request.header("x-amz-if-match-size"),
-                                request.header("x-amz-if-match-last-modified-time")))
+                                request.header("x-amz-if-match-last-modified-time")),
+                        ObjectLockApi.bypassesGovernance(request, access, request.name))
                 .ifPresent(request::addVersionHeader);
         request.respond(204);
     }
@@ -131,7 +136,8 @@ record ObjectApi(ObjectStore objects, S3Access access) {
                             Conditions.ofDelete(
                                     Conditions.ofWrite(given.apply("ETag"), Optional.empty()),
                                     given.apply("Size"),
-                                    given.apply("LastModifiedTime")))
+                                    given.apply("LastModifiedTime")),
+                            ObjectLockApi.bypassesGovernance(request, access, name))
                     .filter(ObjectVersion::isMarker)
                     .map(ObjectVersion::id)
                     .orElse("");

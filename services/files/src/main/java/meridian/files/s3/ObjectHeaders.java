@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.files.meta.ObjectLock;
 import meridian.files.meta.ObjectMetadata;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
@@ -24,7 +25,7 @@ final class ObjectHeaders {
     private static final int METADATA_MAX = 4 << 10;
     private static final int TAGS_MAX = 10;
     private static final Pattern UNIMPLEMENTED = Pattern.compile(
-            "x-amz-(server-side-encryption|(bucket-)?object-lock|grant-|write-offset|website-redirect).*");
+            "x-amz-(server-side-encryption-(aws-kms|context|bucket-key)|grant-|write-offset|website-redirect).*");
 
     private ObjectHeaders() {}
 
@@ -55,7 +56,9 @@ final class ObjectHeaders {
         String storageClass = headers.getOrDefault(STORAGE_CLASS, STANDARD);
         S3Error.InvalidStorageClass.unless(
                 STORAGE_CLASSES.contains(storageClass), "The storage class is not supported.");
-        return new ObjectMetadata(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))))
+        return ObjectLock.of(headers)
+                .applyTo(new ObjectMetadata(
+                        kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", "")))))
                 .withHeader(STORAGE_CLASS, storageClass.equals(STANDARD) ? "" : storageClass)
                 .withHeader(
                         AclApi.HEADER,
@@ -66,9 +69,11 @@ final class ObjectHeaders {
         return labels.headers().getOrDefault(STORAGE_CLASS, STANDARD);
     }
 
-    /** A copy never inherits the ACL or the storage class. */
+    /** A copy never inherits the ACL, the storage class or a lock. */
     static ObjectMetadata ofCopy(ObjectMetadata copied, ObjectMetadata given) {
-        return copied.withHeader(STORAGE_CLASS, given.headers().getOrDefault(STORAGE_CLASS, ""))
+        return ObjectLock.of(given.headers())
+                .applyTo(copied)
+                .withHeader(STORAGE_CLASS, given.headers().getOrDefault(STORAGE_CLASS, ""))
                 .withHeader(AclApi.HEADER, given.headers().getOrDefault(AclApi.HEADER, ""));
     }
 

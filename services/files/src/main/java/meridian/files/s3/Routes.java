@@ -42,6 +42,8 @@ final class Routes {
         READ_BUCKET,
         READ,
         WRITE,
+        /** As above, or the permission to create objects. */
+        MULTIPART,
         /** As above, within the quota. */
         UPLOAD,
         ADMIN,
@@ -56,14 +58,32 @@ final class Routes {
     record Route(String name, Need need, Optional<BucketPolicy.Action> orPolicy, Action action) {}
 
     Routes(ObjectStore objects, S3Access access, S3Handler.Cluster cluster, Quotas quotas) {
-        addBuckets(new BucketApi(objects, access), new ListApi(objects), new BucketSettings(objects.buckets(), access));
-        addObjects(new DownloadApi(objects), new ObjectApi(objects, access), new MultipartApi(objects, access));
+        ObjectLockApi locks = new ObjectLockApi(objects, access, cluster);
+        add("GET /bucket?object-lock", "GetObjectLockConfiguration", Need.READ_BUCKET, locks::getConfiguration);
+        add("PUT /bucket?object-lock", "PutObjectLockConfiguration", Need.ADMIN, locks::putConfiguration);
+        add("GET /bucket/key?retention", "GetObjectRetention", Need.READ, locks::getRetention);
+        add("PUT /bucket/key?retention", "PutObjectRetention", Need.WRITE, locks::putRetention);
+        add("GET /bucket/key?legal-hold", "GetObjectLegalHold", Need.READ, locks::getLegalHold);
+        add("PUT /bucket/key?legal-hold", "PutObjectLegalHold", Need.WRITE, locks::putLegalHold);
+        addBuckets(
+                new BucketApi(objects, access, locks),
+                new ListApi(objects),
+                new BucketSettings(objects.buckets(), access));
+        EncryptionApi sse = new EncryptionApi(objects, cluster);
+        add("GET /bucket?encryption", "GetBucketEncryption", Need.READ_BUCKET, sse::getConfiguration);
+        add("PUT /bucket?encryption", "PutBucketEncryption", Need.ADMIN, sse::putConfiguration);
+        // As in S3, it resets the bucket to the default.
+        add("DELETE /bucket?encryption", "DeleteBucketEncryption", Need.ADMIN, request -> request.respond(204));
+        addObjects(
+                new DownloadApi(objects, sse),
+                new ObjectApi(objects, access, sse),
+                new MultipartApi(objects, access, sse));
         AclApi acls = new AclApi(objects, access);
         add("GET /bucket?acl", "GetBucketAcl", Need.READ_BUCKET, acls::get);
         add("PUT /bucket?acl", "PutBucketAcl", Need.ADMIN, acls::put);
         add("GET /bucket/key?acl", "GetObjectAcl", Need.READ, acls::get);
         add("PUT /bucket/key?acl", "PutObjectAcl", Need.WRITE, acls::put);
-        add("POST /bucket", "PostObject", Need.FORM, new FormUpload(objects, access, quotas)::post);
+        add("POST /bucket", "PostObject", Need.FORM, new FormUpload(objects, access, quotas, sse)::post);
         add("POST /?access-key", "GetAccessKey", Need.TOKEN, access::exchange);
         add("POST /?repair", "Repair", Need.ROOT, request -> request.respond(cluster.repair()));
     }
@@ -139,19 +159,19 @@ final class Routes {
         add(
                 "GET /bucket/key?uploadId",
                 "ListParts",
-                Need.WRITE,
+                Need.MULTIPART,
                 BucketPolicy.Action.ListMultipartUploadParts,
                 uploads::parts);
         add(
                 "POST /bucket/key?uploadId",
                 "CompleteMultipartUpload",
-                Need.WRITE,
+                Need.MULTIPART,
                 BucketPolicy.Action.PutObject,
                 uploads::complete);
         add(
                 "DELETE /bucket/key?uploadId",
                 "AbortMultipartUpload",
-                Need.WRITE,
+                Need.MULTIPART,
                 BucketPolicy.Action.AbortMultipartUpload,
                 uploads::abort);
     }

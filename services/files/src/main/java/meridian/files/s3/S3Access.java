@@ -35,6 +35,9 @@ import meridian.s3.Xml;
 public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underMasterKey, DefaultKeys defaultKeys) {
     public static final String KIND = "files";
 
+    /** Write permission of this kind neither replaces nor deletes. */
+    public static final String CREATE_KIND = "files-create";
+
     private static final Duration SKEW_MAX = Duration.ofMinutes(15);
     private static final Pattern AUTHORIZATION =
             Pattern.compile(SigV4.ALGORITHM + " Credential=([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\\w+)");
@@ -210,6 +213,13 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         return authorizer(caller)
                 .use(kindOf(name), action, Bytes.utf8(name.toString()))
                 .isEmpty();
+    }
+
+    boolean mayCreate(Caller caller, ObjectName name) {
+        return kindOf(name).equals(KIND)
+                && authorizer(caller)
+                        .use(CREATE_KIND, Permission.Action.WRITE, Bytes.utf8(name.toString()))
+                        .isEmpty();
     }
 
     /** Workers deserialize their checkpoints, so permission to write those would be permission to run code. */

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import meridian.access.AuditEntry;
@@ -26,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class S3Handler implements Consumer<StreamingExchange> {
     private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
 
+    private static final Set<String> LOCK_CHANGES = Set.of("PutObjectRetention", "PutObjectLegalHold");
     private static final Pattern HEALTH = Pattern.compile("/minio/health/(live|ready|cluster)");
 
     private final ObjectStore objects;
@@ -43,6 +45,9 @@ public final class S3Handler implements Consumer<StreamingExchange> {
 
         /** Returns when the metadata is reachable. The first call creates its space. */
         void open();
+
+        /** Whether all nodes enforce Object Lock and customer keys. */
+        boolean protectsObjects();
 
         Xml repair();
 
@@ -85,6 +90,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             run(request, route);
             if (route.need() == Routes.Need.ADMIN
                     || route.need() == Routes.Need.ROOT
+                    || LOCK_CHANGES.contains(route.name())
                     || route.need() == Routes.Need.CREATE) {
                 audit(request, action, AuditEntry.Outcome.ALLOWED, "");
             }
@@ -140,7 +146,9 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             case LIST -> access.mayAll(caller, Permission.Action.READ, name.with(request.parameter("prefix")));
             case READ_BUCKET -> access.mayAll(caller, Permission.Action.READ, name);
             case READ -> access.may(caller, Permission.Action.READ, name);
-            case WRITE, UPLOAD -> access.may(caller, Permission.Action.WRITE, name);
+            case WRITE -> access.may(caller, Permission.Action.WRITE, name);
+            case MULTIPART, UPLOAD ->
+                access.may(caller, Permission.Action.WRITE, name) || request.admitForCreation(access);
             case ADMIN -> access.mayAll(caller, Permission.Action.ADMIN, name);
             case ROOT -> access.authorizer(caller).admin().isEmpty();
         };
@@ -187,6 +195,9 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         boolean lists = found.orPolicy().equals(Optional.of(BucketPolicy.Action.ListBucket));
         Routes.Route route = lists && Website.isHomePage(bucket, request) ? routes.download() : found;
         S3Access.require(byRole || isPublic(bucket, route, request));
+        if (route.need() == Routes.Need.UPLOAD) {
+            ObjectLockApi.checkUpload(request, bucket, byRole, objects.instant());
+        }
         BucketApi.requireOwner(bucket, request.header("x-amz-expected-bucket-owner"));
         return route;
     }

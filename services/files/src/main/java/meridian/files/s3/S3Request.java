@@ -36,6 +36,8 @@ final class S3Request {
     Signed signed = Signed.ANONYMOUS;
     /** Whether only the object's ACL allows it. The object may be replaced by a private one before it is opened. */
     boolean needsPublicAcl;
+    /** Whether its caller may create the object, but not replace it. */
+    boolean createsOnly;
 
     /** @param key for the chunks of a body; only with Signature Version 4 */
     record Signed(Caller caller, Optional<SigV4> key, String signature) {
@@ -141,6 +143,11 @@ final class S3Request {
                 .forEach(each ->
                         all.put(each.toLowerCase(Locale.ROOT), header(each).orElseThrow()));
         return all;
+    }
+
+    boolean admitForCreation(S3Access access) {
+        createsOnly = access.mayCreate(signed.caller(), name);
+        return createsOnly;
     }
 
     boolean admitByAcl(Optional<ObjectVersion> version) {
