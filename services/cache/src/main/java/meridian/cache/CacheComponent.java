@@ -13,7 +13,7 @@ import meridian.cache.durable.DurableKeys;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.AdminAuth;
-import meridian.component.CacheWriter;
+import meridian.component.CacheClient;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
@@ -138,7 +138,7 @@ public final class CacheComponent implements Component<CacheConfig> {
             server.cluster().use();
         }
         LocalClient client = new LocalClient(server.cluster(), server.loop());
-        node.offer(CacheWriter.class, client);
+        node.offer(CacheClient.class, client);
         node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
         CacheMetrics.register(node.metrics(), server.cluster());
         return new Running(

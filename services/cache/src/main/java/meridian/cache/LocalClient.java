@@ -22,12 +22,12 @@ import meridian.base.Bytes;
 import meridian.cache.cli.RespClient;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.Session;
-import meridian.component.CacheWriter;
+import meridian.component.CacheClient;
 import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** Sends commands through a session within the node, which routes and authorizes them as a client's. */
-record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheWriter {
+record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheClient {
     private static final long TIMEOUT_SECONDS = 10;
     private static final long RETRY_MILLIS = 50;
     private static final int REPLY_BYTES_MAX = 4 << 20;
@@ -46,6 +46,16 @@ record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheWriter 
                 throw new Refusal("Failed to write to the cache: " + text.substring(1));
             }
         }
+    }
+
+    @Override
+    public long listLength(Caller caller, String key) {
+        String reply =
+                execute(caller, List.of(List.of("LLEN", word(key)))).getFirst().toString();
+        if (!reply.startsWith(":")) {
+            throw new Refusal("Failed to read from the cache: " + reply.substring(1));
+        }
+        return Long.parseLong(reply.substring(1));
     }
 
     /** With one character per byte. */

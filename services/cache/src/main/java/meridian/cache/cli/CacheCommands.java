@@ -16,6 +16,7 @@ public final class CacheCommands {
                         CommandEntry.of("get", () -> new KeyCommand.Get(options(context), context.screen())),
                         CommandEntry.of("set", () -> new KeyCommand.Set(options(context), context.screen())),
                         CommandEntry.of("del", () -> new KeyCommand.Delete(options(context), context.screen())),
+                        CommandEntry.of("import", () -> new ImportCommand(options(context), context)),
                         CommandEntry.of("scan", () -> new ScanCommand.Scan(options(context), context.screen())),
                         CommandEntry.of("top", () -> new ScanCommand.Top(options(context), context.screen())),
                         CommandEntry.of("hot", () -> new ScanCommand.Hot(options(context), context.screen())))));

@@ -38,8 +38,20 @@ public final class RespClient implements AutoCloseable {
     }
 
     public RespClient(SocketFactory sockets, Address server) {
+        this(connect(sockets, server));
+    }
+
+    private static Socket connect(SocketFactory sockets, Address server) {
         try {
-            socket = sockets.createSocket(server.host(), server.port());
+            return sockets.createSocket(server.host(), server.port());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    RespClient(Socket socket) {
+        this.socket = socket;
+        try {
             socket.setTcpNoDelay(true);
             socket.setSoTimeout(SILENCE_MAX);
             in = new BufferedInputStream(socket.getInputStream());

@@ -7,8 +7,9 @@ import meridian.cache.data.Keyspace;
 import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
+import meridian.cache.rdb.RedisDump;
 
-/** The DUMP and RESTORE format: a value with a format marker and a checksum. */
+/** The DUMP and RESTORE format: a value with a format marker and a checksum. RESTORE also reads that of Redis. */
 public final class Dump {
     private static final byte MARK = (byte) 0xE1;
     private static final int OVERHEAD = 5;
@@ -44,13 +45,17 @@ public final class Dump {
         for (int i = 1; whole && i < OVERHEAD; i++) {
             whole = dump[length + i] == (byte) (sum >>> ((i - 1) * Byte.SIZE));
         }
-        if (!whole) {
+        if (!whole && !RedisDump.hasValidChecksum(dump)) {
             throw new CommandError("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            database.unpack(key, packed, end);
-        } catch (ByteReader.Malformed _) {
-            throw new CommandError("ERR Bad data format");
+            if (whole) {
+                database.unpack(key, packed, end);
+            } else {
+                RedisDump.read(dump, database.target(key, end));
+            }
+        } catch (ByteReader.Malformed e) {
+            throw new CommandError("ERR Bad data format" + (whole ? "" : ": " + e.getMessage()));
         }
     }
 }

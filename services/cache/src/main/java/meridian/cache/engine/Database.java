@@ -116,7 +116,12 @@ public final class Database {
 
     /** @param packed as {@link ValueCodec} writes it */
     public void unpack(byte[] key, byte[] packed, long end) {
-        ValueCodec.read(packed, new ValueCodec.Target() {
+        ValueCodec.read(packed, target(key, end));
+    }
+
+    /** Stores a decoded value. */
+    public ValueCodec.Target target(byte[] key, long end) {
+        return new ValueCodec.Target() {
             @Override
             public void text(byte[] text) {
                 put(key, text, end);
@@ -126,7 +131,7 @@ public final class Database {
             public void collection(Collection collection) {
                 put(key, collection, end);
             }
-        });
+        };
     }
 
     private static void requireShort(byte[] key) {
