@@ -1,11 +1,13 @@
 package meridian.backup;
 
 import java.util.List;
-import meridian.backup.command.BackupCommand;
+import java.util.Optional;
+import meridian.backup.command.BackupCommands;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
+import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
@@ -19,7 +21,7 @@ public final class BackupComponent implements Component<BackupConfig> {
 
     @Override
     public String meaning() {
-        return "Backups of keys, users and spaces.";
+        return "Backups of the whole cluster.";
     }
 
     @Override
@@ -29,12 +31,12 @@ public final class BackupComponent implements Component<BackupConfig> {
 
     @Override
     public RunningComponent start(BackupConfig config, NodeContext node) {
-        return new BackupSchedule(config, node);
+        return new RunningBackup(config, node);
     }
 
     @Override
     public List<CommandEntry> commands(CommandContext context) {
-        return List.of(BackupCommand.group(context));
+        return List.of(BackupCommands.group(context));
     }
 
     @Override
@@ -44,6 +46,17 @@ public final class BackupComponent implements Component<BackupConfig> {
 
     @Override
     public List<String> legacyState() {
-        return List.of(BackupSchedule.LINEAGE);
+        return List.of(BackupState.LINEAGE);
+    }
+
+    @Override
+    public List<String> stateNotRestored() {
+        return List.of(BackupState.TASKS);
+    }
+
+    /** No role can have a permission of this kind, so only root sees the page. */
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage("backups", "Backups", List.of("backup"), _ -> ConsolePage.Headline.NONE));
     }
 }

@@ -23,6 +23,7 @@ import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
+import kafka.server.ReplicaManager;
 import kafka.server.Server;
 import kafka.server.SharedServer;
 import kafka.server.StandardFaultHandlerFactory;
@@ -193,6 +194,10 @@ final class Broker implements AutoCloseable {
         started.controller.ifPresent(ControllerServer::startup);
         started.broker.startup();
         return started;
+    }
+
+    ReplicaManager replicas() {
+        return broker.replicaManager();
     }
 
     boolean isRunning() {

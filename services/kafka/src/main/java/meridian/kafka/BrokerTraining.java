@@ -18,6 +18,7 @@ import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.component.Startup;
 import meridian.net.TransportSecurity;
+import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.PortConfig;
 import org.apache.kafka.clients.admin.Admin;
@@ -44,7 +45,7 @@ public final class BrokerTraining {
         Path folder = build.resolve("kafka-training");
         Path draft = build.resolve(BrokerProcess.AOT_CACHE + ".new");
         List<String> command = new ArrayList<>(
-                BrokerProcess.command(HEAP_BYTES, List.of("-XX:AOTCacheOutput=" + draft), BrokerTraining.class));
+                ChildJvm.command(HEAP_BYTES, List.of("-XX:AOTCacheOutput=" + draft), BrokerTraining.class));
         command.add(folder.toString());
         disk.delete(folder);
         disk.createFolders(folder);
@@ -71,6 +72,7 @@ public final class BrokerTraining {
                 Optional.empty(),
                 Optional.empty(),
                 false,
+                0,
                 Map.of("group.initial.rebalance.delay.ms", "0"));
         String internal = BrokerSettings.forBrokers(config, address.host(), new TransportSecurity.PlainText())
                 .toString();

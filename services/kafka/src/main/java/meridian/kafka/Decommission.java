@@ -42,7 +42,7 @@ final class Decommission {
     private static final Duration REPLACEMENT_MAX = Duration.ofSeconds(30);
 
     /** More concurrent moves would starve clients of bandwidth. */
-    private static final int MOVES_MAX = 20;
+    static final int MOVES_MAX = 20;
 
     private final Cluster cluster;
     private final Ticker ticker;
@@ -160,7 +160,7 @@ final class Decommission {
     }
 
     /** The registered brokers of the members that stay. */
-    private Map<Integer, Site> targets(Admin admin, BrokerMap brokers) throws InterruptedException, ExecutionException {
+    Map<Integer, Site> targets(Admin admin, BrokerMap brokers) throws InterruptedException, ExecutionException {
         Set<Integer> registered =
                 admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());
         Map<Integer, Site> sites = new HashMap<>();
@@ -186,6 +186,17 @@ final class Decommission {
         return found;
     }
 
+    static Map<TopicPartition, List<Integer>> replicas(Admin admin) throws InterruptedException, ExecutionException {
+        Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+        for (TopicDescription topic : topics(admin)) {
+            topic.partitions()
+                    .forEach(each -> replicas.put(
+                            new TopicPartition(topic.name(), each.partition()),
+                            each.replicas().stream().map(Node::id).toList()));
+        }
+        return replicas;
+    }
+
     private static Collection<TopicDescription> topics(Admin admin) throws InterruptedException, ExecutionException {
         Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
@@ -203,13 +214,7 @@ final class Decommission {
             // Without a broker that is still starting, partitions would lose a replica for good.
             return;
         }
-        Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
-        for (TopicDescription topic : topics(admin)) {
-            topic.partitions()
-                    .forEach(each -> replicas.put(
-                            new TopicPartition(topic.name(), each.partition()),
-                            each.replicas().stream().map(Node::id).toList()));
-        }
+        Map<TopicPartition, List<Integer>> replicas = replicas(admin);
         Map<TopicPartition, Optional<NewPartitionReassignment>> next = new HashMap<>();
         List<TopicPartition> waiting = new ArrayList<>(there);
         waiting.removeAll(new HashSet<>(moving));

@@ -19,7 +19,9 @@ import meridian.kafka.command.ChangesCommand;
 import meridian.kafka.feed.Feeds;
 import meridian.server.Refusal;
 import meridian.spaces.Spaces;
+import meridian.store.KeyValue;
 import meridian.store.Outbox;
+import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.LocalFeedStore;
@@ -97,11 +99,15 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
                         .filter(feed -> spaces.containsKey(feed.space()))
                         .toList(),
                 spaces.entrySet().stream()
-                        .filter(space -> running.outboxes().contains(space.getKey())
-                                || !state.await(space.getValue().scan(Outbox.ALL, 1))
-                                        .isEmpty())
+                        .filter(space -> running.outboxes().contains(space.getKey()) || hasMessages(space.getValue()))
                         .map(Map.Entry::getKey)
                         .collect(Collectors.toSet()));
+    }
+
+    /** A space whose replicas cannot be reached must not stop the feeds of the others. */
+    private static boolean hasMessages(Store space) {
+        return space.scan(Outbox.ALL, 1).join() instanceof Reply.Done<List<KeyValue>> found
+                && !found.value().isEmpty();
     }
 
     private List<Feeds.ChangeFeed> changeFeeds() {

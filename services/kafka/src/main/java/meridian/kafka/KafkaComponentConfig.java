@@ -25,6 +25,7 @@ public record KafkaComponentConfig(
         Optional<String> advertised,
         Optional<StorageLocation> tieredStorage,
         boolean publicGroupNames,
+        long rebalanceRate,
         Map<String, String> settings) {
     static final PortSpec PORTS = new PortSpec("listen", 9092, 4, true);
 
@@ -59,6 +60,11 @@ public record KafkaComponentConfig(
                         Kinds.YES_OR_NO,
                         "false",
                         "Whether `/metrics`, which needs no login, names consumer groups while access control is on. Otherwise it reports only the maximum lag, as group `*`."),
+                fields.value(
+                        "rebalance-rate",
+                        Kinds.BYTES_OR_NONE,
+                        "32MiB",
+                        "The bytes per second at which a new broker copies its share of the partitions. It must exceed the rate at which they are written. With 0 they stay where they are."),
                 fields.namedValues(
                         "settings",
                         Kinds.TEXT,

@@ -19,6 +19,7 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.SystemState;
 import meridian.component.AdminAuth;
+import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
@@ -31,9 +32,11 @@ import meridian.net.NettyTransport;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.AdminHandler;
+import meridian.server.ChildJvm;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.TlsFiles;
+import meridian.server.TlsPaths;
 import meridian.store.GroupControl;
 import meridian.store.state.FeatureLevel;
 import org.apache.kafka.common.Uuid;
@@ -68,6 +71,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final Runnable unwatch;
     private final NettyTransport links;
     private final LocalTopics topics;
+    private final TopicSource backups;
     private @Nullable Supervisor supervisor;
     private volatile @Nullable BrokerMap agreed;
 
@@ -86,7 +90,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.links = node.use(NettyTransport.class);
         this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
         this.feeds = new FeedRegistry(node, used::countDown);
-        this.topics = new LocalTopics(config.port(), used::countDown, this::running);
+        this.topics =
+                new LocalTopics(config.port(), used::countDown, () -> running().filter(_ -> !node.isRestoring()));
+        this.backups = new TopicSource(node.cluster(), registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
                 node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client), topics);
@@ -139,7 +145,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 () -> service.running().map(RunningBroker::recentLoad).orElse(Broker.Load.UNKNOWN),
                 service::groupLags);
         service.supervisor = Supervisor.start(
-                new Supervisor.Settings("kafka", BrokerProcess.memoryBytesMax(config.memory()), POLL_INTERVAL),
+                new Supervisor.Settings("kafka", ChildJvm.memoryBytesMax(config.memory()), POLL_INTERVAL),
                 service,
                 node.ports());
         return service;
@@ -239,8 +245,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 BrokerSettings.client(brokers.of(place.id()).id(), address(), security()),
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
-                BrokerApi.Tls.of(config.port().tls()),
-                BrokerApi.Tls.of(nodeTls));
+                TlsPaths.of(config.port().tls()),
+                TlsPaths.of(nodeTls));
         BrokerProcess started = new BrokerProcess(process, node, feeds);
         launched = started;
         if (!isFormatted(brokers)) {
@@ -262,7 +268,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
                 config.port().listen());
-        RunningBroker running = new RunningBroker(started, node, launch.client(), feeds, brokers.of(place.id()));
+        RunningBroker running = new RunningBroker(
+                started, node, launch.client(), feeds, brokers.of(place.id()), config.rebalanceRate());
         broker = running;
         return running;
     }
@@ -372,6 +379,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return running.isEmpty() || running.get().isJoining()
                 ? List.of("the broker of " + place.id() + " is not ready yet")
                 : running.get().decommission().pending(brokers.get(), member.name());
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(backups);
     }
 
     @Override

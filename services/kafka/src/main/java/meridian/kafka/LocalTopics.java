@@ -15,22 +15,28 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.base.Address;
+import meridian.base.Bytes;
 import meridian.component.Topics;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -106,16 +112,51 @@ final class LocalTopics implements Topics, AutoCloseable {
 
     @Override
     public void append(String topic, List<byte[]> values) {
-        KafkaProducer<byte[], byte[]> open = producer();
-        List<Future<?>> sent = new ArrayList<>();
-        for (byte[] value : values) {
-            sent.add(open.send(new ProducerRecord<>(topic, value)));
-            if (sent.getLast().isDone()) {
-                // Otherwise each further message would wait for the same timeout.
-                await(sent.getLast());
+        for (Topics.Receipt receipt : send(
+                topic,
+                values.stream()
+                        .map(value -> new Topics.Entry(Bytes.EMPTY, Bytes.wrap(value), List.of()))
+                        .toList())) {
+            if (!receipt.error().isEmpty()) {
+                throw new Refusal(receipt.error());
             }
         }
-        sent.forEach(LocalTopics::await);
+    }
+
+    @Override
+    public List<Topics.Receipt> send(String topic, List<Topics.Entry> messages) {
+        KafkaProducer<byte[], byte[]> open = producer();
+        List<Future<RecordMetadata>> sent = new ArrayList<>();
+        for (Topics.Entry each : messages) {
+            ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(
+                    topic,
+                    each.key().isEmpty() ? null : each.key().array(),
+                    each.value().array());
+            each.headers()
+                    .forEach(header -> record.headers()
+                            .add(header.name(), Bytes.utf8(header.value()).array()));
+            // Otherwise each further message would wait for the same timeout.
+            boolean timedOut = !sent.isEmpty()
+                    && sent.getLast().state() == Future.State.FAILED
+                    && sent.getLast().exceptionNow() instanceof RetriableException;
+            sent.add(timedOut ? sent.getLast() : open.send(record));
+        }
+        return sent.stream().map(LocalTopics::receipt).toList();
+    }
+
+    private static Topics.Receipt receipt(Future<RecordMetadata> sent) {
+        try {
+            RecordMetadata written = await(sent);
+            return new Topics.Receipt(written.partition(), written.offset(), "");
+        } catch (Refusal e) {
+            return Topics.Receipt.failed(e);
+        }
+    }
+
+    @Override
+    public Topics.Fetched fetch(Topics.Fetch request) {
+        start();
+        return await(running().call(BrokerApi.FETCH, request));
     }
 
     @Override
@@ -133,7 +174,7 @@ final class LocalTopics implements Topics, AutoCloseable {
 
     @Override
     public Page read(Read request) {
-        return await(running().read(request));
+        return await(running().call(BrokerApi.READ_MESSAGES, request));
     }
 
     private List<TopicPartition> partitions(String topic) {
@@ -155,9 +196,28 @@ final class LocalTopics implements Topics, AutoCloseable {
                 .sum();
     }
 
+    @Override
+    public long queueDepth(String queue) {
+        Map<TopicPartition, Long> depths = new HashMap<>();
+        ranges(queue, 0)
+                .forEach((partition, range) ->
+                        depths.put(new TopicPartition(queue, partition), range.end() - range.start()));
+        ListShareGroupOffsetsSpec all = new ListShareGroupOffsetsSpec().topicPartitions(List.copyOf(depths.keySet()));
+        // A partition that the group has not begun to read has no lag yet.
+        await(admin().listShareGroupOffsets(Map.of(queue, all)).partitionsToOffsetInfo(queue))
+                .forEach((partition, position) -> Optional.ofNullable(position)
+                        .flatMap(SharePartitionOffsetInfo::lag)
+                        .ifPresent(lag -> depths.merge(partition, lag, Math::min)));
+        return depths.values().stream().mapToLong(depth -> Math.max(0, depth)).sum();
+    }
+
     private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec) {
+        return offsets(admin(), partitions, spec);
+    }
+
+    static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        await(admin().listOffsets(
+        await(admin.listOffsets(
                                 partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)),
                                 new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
                         .all())
@@ -206,13 +266,16 @@ final class LocalTopics implements Topics, AutoCloseable {
         return settings;
     }
 
-    private static <T extends @Nullable Object> T await(Future<T> request) {
+    static <T extends @Nullable Object> T await(Future<T> request) {
         try {
             return request.get();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new Refusal("A request to Kafka was interrupted.");
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                throw new Refusal("A request to Kafka failed: the topic does not exist.");
+            }
             throw new Refusal("A request to Kafka failed: "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage());
         }

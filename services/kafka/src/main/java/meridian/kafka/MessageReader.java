@@ -41,7 +41,12 @@ final class MessageReader {
     private Topics.@Nullable Read continuation;
 
     MessageReader(Map<String, Object> client) {
-        settings = new HashMap<>(client);
+        this.settings = consumerSettings(client);
+    }
+
+    /** One record per poll, so that only one is decompressed at a time. */
+    static Map<String, Object> consumerSettings(Map<String, Object> client) {
+        Map<String, Object> settings = new HashMap<>(client);
         settings.putAll(Map.of(
                 "isolation.level",
                 "read_committed",
@@ -57,6 +62,7 @@ final class MessageReader {
                 2 << 20,
                 "fetch.max.wait.ms",
                 10));
+        return settings;
     }
 
     Topics.Page read(Topics.Read request) throws InterruptedException {

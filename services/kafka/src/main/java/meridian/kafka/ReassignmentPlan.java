@@ -7,6 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Placement;
 import meridian.cluster.Site;
@@ -24,8 +27,7 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
      * replaces it. If none can, the others remain; a partition without any other replica is left out.
      */
     Map<TopicPartition, List<Integer>> without(int broker) {
-        Map<Integer, Integer> counts = new HashMap<>();
-        replicas.values().forEach(all -> all.forEach(each -> counts.merge(each, 1, Integer::sum)));
+        Map<Integer, Integer> counts = counts(replicas.values().stream().flatMap(List::stream));
         Map<TopicPartition, List<Integer>> moved = new LinkedHashMap<>();
         replicas.forEach((partition, all) -> {
             if (all.contains(broker)) {
@@ -40,6 +42,81 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
             }
         });
         return moved;
+    }
+
+    /**
+     * The new replicas of some partitions, which give this broker its share of each topic and of the preferred leaders. No
+     * partition loses a region or a zone, and its preferred leader stays in its region.
+     */
+    Map<TopicPartition, List<Integer>> toward(int broker, int movesMax) {
+        Map<Integer, Integer> total = counts(replicas.values().stream().flatMap(List::stream));
+        Map<TopicPartition, List<Integer>> moved = new LinkedHashMap<>();
+        Map<String, Map<TopicPartition, List<Integer>>> topics = replicas.entrySet().stream()
+                .filter(each -> sites.keySet().containsAll(each.getValue()))
+                .collect(Collectors.groupingBy(
+                        each -> each.getKey().topic(),
+                        TreeMap::new,
+                        Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
+        for (Map<TopicPartition, List<Integer>> topic : topics.values()) {
+            Stream.generate(() -> nextMove(topic, broker, total))
+                    .takeWhile(Optional::isPresent)
+                    .flatMap(Optional::stream)
+                    .limit(movesMax - moved.size())
+                    .forEach(move -> {
+                        topic.put(move.partition, move.after());
+                        moved.put(move.partition, move.after());
+                        total.merge(move.from, -1, Integer::sum);
+                        total.merge(broker, 1, Integer::sum);
+                    });
+        }
+        return moved;
+    }
+
+    private record Move(TopicPartition partition, List<Integer> before, int from, int to) {
+        List<Integer> after() {
+            return before.stream().map(each -> each == from ? to : each).toList();
+        }
+
+        boolean isOfLeader() {
+            return before.getFirst() == from;
+        }
+
+        int surplus(Map<Integer, Integer> counts) {
+            return counts.getOrDefault(from, 0) - counts.getOrDefault(to, 0);
+        }
+    }
+
+    private Optional<Move> nextMove(Map<TopicPartition, List<Integer>> topic, int to, Map<Integer, Integer> total) {
+        Map<Integer, Integer> held = counts(topic.values().stream().flatMap(List::stream));
+        Map<Integer, Integer> led = counts(topic.values().stream().map(List::getFirst));
+        return topic.entrySet().stream()
+                .filter(each -> !each.getValue().contains(to))
+                .flatMap(each ->
+                        each.getValue().stream().map(from -> new Move(each.getKey(), each.getValue(), from, to)))
+                .filter(move -> move.surplus(held) > 1 || (move.surplus(held) == 1 && move.surplus(total) > 1))
+                .filter(this::keepsPlacement)
+                .max(Comparator.comparingInt((Move move) -> move.surplus(held))
+                        .thenComparingInt(move -> move.isOfLeader() ? move.surplus(led) : 1)
+                        .thenComparingInt(move -> move.surplus(total)));
+    }
+
+    private boolean keepsPlacement(Move move) {
+        boolean sameRegion = distinct(List.of(move.from, move.to), Site::region) == 1;
+        return sameRegion
+                ? distinct(move.after(), Site::failureDomain) >= distinct(move.before, Site::failureDomain)
+                : !move.isOfLeader() && distinct(move.after(), Site::region) > distinct(move.before, Site::region);
+    }
+
+    private long distinct(List<Integer> brokers, Function<Site, String> domain) {
+        return brokers.stream()
+                .flatMap(each -> Stream.ofNullable(sites.get(each)))
+                .map(domain)
+                .distinct()
+                .count();
+    }
+
+    private static Map<Integer, Integer> counts(Stream<Integer> brokers) {
+        return brokers.collect(Collectors.toMap(each -> each, _ -> 1, Integer::sum, HashMap::new));
     }
 
     private Optional<Integer> replacement(List<Integer> all, int leaving, Map<Integer, Integer> counts) {

@@ -3,13 +3,13 @@ package meridian.kafka;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import meridian.cluster.Job;
 import meridian.component.NodeContext;
-import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.raft.Role;
+import meridian.server.PipeRpc;
 import meridian.server.Supervisor;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -40,17 +40,22 @@ final class RunningBroker implements Supervisor.Instance {
             NodeContext node,
             Map<String, Object> client,
             FeedRegistry registry,
-            BrokerMap.Entry self) {
+            BrokerMap.Entry self,
+            long rebalanceRate) {
         this.joining = self.controller();
         this.process = process;
         this.node = node;
         this.client = client;
         this.decommission = new Decommission(node, client);
+        Rebalance rebalance = new Rebalance(node, client, decommission, rebalanceRate);
         this.jobs = List.of(
                 node.jobs().every("feeds", POLL_INTERVAL, () -> updateFeeds(registry)),
                 node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
-                node.jobs().onLeader("decommission", POLL_INTERVAL, _ -> decommission.run()),
+                node.jobs().onLeader("reassign", POLL_INTERVAL, _ -> {
+                    decommission.run();
+                    rebalance.run();
+                }),
                 node.jobs().onLeader("group-lags", LAG_INTERVAL, _ -> updateLags()));
     }
 
@@ -60,7 +65,7 @@ final class RunningBroker implements Supervisor.Instance {
 
     /** The leader runs all feeds. Kafka's transactions fence those of a former one. */
     private void updateFeeds(FeedRegistry registry) throws InterruptedException, ExecutionException {
-        Feeds.Wanted wanted = leads() ? registry.wanted(feeds) : Feeds.Wanted.NONE;
+        Feeds.Wanted wanted = leads() && !node.isRestoring() ? registry.wanted(feeds) : Feeds.Wanted.NONE;
         if (!wanted.equals(feeds)) {
             process.setFeeds(wanted);
             feeds = wanted;
@@ -95,8 +100,8 @@ final class RunningBroker implements Supervisor.Instance {
         return client;
     }
 
-    Future<Topics.Page> read(Topics.Read request) {
-        return process.read(request);
+    <Q, R> CompletableFuture<R> call(PipeRpc.Method<Q, R> method, Q request) {
+        return process.call(method, request);
     }
 
     Decommission decommission() {

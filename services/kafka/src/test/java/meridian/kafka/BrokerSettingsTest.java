@@ -23,6 +23,7 @@ class BrokerSettingsTest {
                 Optional.of("kafka.test"),
                 Optional.empty(),
                 false,
+                0,
                 Map.of());
         BrokerMap brokers = BrokerMap.begin("id").next("n1", "127.0.0.1:9094", "folder", Set.of("n1"), false);
 

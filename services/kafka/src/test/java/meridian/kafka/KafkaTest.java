@@ -302,6 +302,31 @@ class KafkaTest {
     }
 
     @Test
+    void a_transaction_across_shards_sends_messages_only_if_it_succeeds() {
+        commands.done("space create bank --sharded --copies 1 --split-at b --split-at y");
+        commands.done("topic create transfers");
+        for (String message : List.of("first", "repeated")) {
+            commands.pipe(
+                    "",
+                    "kv",
+                    "txn",
+                    "--space",
+                    "bank",
+                    "--if",
+                    "version(z) = 0",
+                    "--then",
+                    "put z 1",
+                    "--then",
+                    "send transfers " + message);
+        }
+        commands.pipe("", "kv", "txn", "--space", "bank", "--then", "put a 1", "--then", "send transfers last");
+
+        assertThat(commands.done("topic watch transfers --from-beginning --count 2"))
+                .contains("first", "last")
+                .doesNotContain("repeated");
+    }
+
+    @Test
     void changes_of_keys_become_messages() {
         commands.done("kv put stock/apples 1");
         commands.done("topic create stock --set cleanup.policy=compact");

@@ -2,9 +2,11 @@ package meridian.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.cluster.Site;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -42,6 +44,37 @@ class ReassignmentPlanTest {
         ReassignmentPlan plan = new ReassignmentPlan(
                 sites(Map.of(1, "eu/a", 2, "eu/b", 4, "eu/a", 5, "eu/c")), Map.of(FIRST, List.of(1, 2, 3)));
         assertThat(plan.without(3)).containsEntry(FIRST, List.of(1, 2, 5));
+    }
+
+    @Test
+    void new_brokers_take_their_share_of_replicas_and_leaders() {
+        Map<TopicPartition, List<Integer>> all = new HashMap<>();
+        IntStream.range(0, 30)
+                .forEach(i ->
+                        all.put(new TopicPartition("orders", i), List.of(1 + i % 3, 1 + (i + 1) % 3, 1 + (i + 2) % 3)));
+        ReassignmentPlan plan = new ReassignmentPlan(sites(Map.of(1, "a", 2, "a", 3, "a", 4, "a", 5, "a")), all);
+
+        assertThat(plan.toward(4, 7)).hasSize(7);
+        List.of(4, 5).forEach(broker -> all.putAll(plan.toward(broker, 100)));
+
+        assertThat(plan.toward(5, 100)).isEmpty();
+        assertThat(List.of(1, 2, 3, 4, 5)).allSatisfy(broker -> {
+            assertThat(all.values())
+                    .filteredOn(replicas -> replicas.contains(broker))
+                    .hasSize(18);
+            assertThat(all.values())
+                    .filteredOn(replicas -> replicas.getFirst().equals(broker))
+                    .hasSizeBetween(5, 7);
+        });
+    }
+
+    @Test
+    void a_new_broker_takes_no_replica_from_another_region_that_needs_it() {
+        ReassignmentPlan plan = new ReassignmentPlan(
+                sites(Map.of(1, "eu", 2, "us", 3, "asia", 4, "us")),
+                Map.of(FIRST, List.of(1, 2, 3), SECOND, List.of(1, 2, 3)));
+
+        assertThat(plan.toward(4, 100).values()).containsExactly(List.of(1, 4, 3));
     }
 
     private static Map<Integer, Site> sites(Map<Integer, String> racks) {

@@ -38,4 +38,7 @@ public interface BrokerContext {
     void audit(AuditEntry entry);
 
     Optional<String> diskRefusal();
+
+    /** Whether topics are still being restored, so that clients must not connect. */
+    boolean isRestoring();
 }

@@ -125,6 +125,9 @@ public final class ClientGuard {
             KafkaChannel built = original.buildChannel(id, key, receiveBytesMax, pool, metadata);
             Connection connection = new Connection(built, (SocketChannel) key.channel(), receiveBytesMax, pool);
             add(connection);
+            if (context.isRestoring()) {
+                connection.disconnect();
+            }
             return connection.channel;
         }
 

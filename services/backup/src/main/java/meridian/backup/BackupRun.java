@@ -1,0 +1,139 @@
+package meridian.backup;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import meridian.backup.repository.Backup;
+import meridian.backup.repository.BackupWriter;
+import meridian.backup.repository.Manifest;
+import meridian.backup.repository.Repository;
+import meridian.base.Disk;
+import meridian.command.Failure;
+import meridian.component.BackupSource;
+import meridian.component.BackupSources;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.server.Refusal;
+import meridian.server.encryption.EncryptionConfig;
+import meridian.server.encryption.Keyring;
+import meridian.spaces.SpaceBackup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One backup of the cluster, by this node. */
+record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task task, Meter meter) {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+    private static final int ITEMS_SUMMARIZED = 100;
+
+    /** @param kinds those that any node has */
+    void run(Repository repository, Set<String> kinds) throws InterruptedException, ExecutionException {
+        Disk disk = node.ports().disk();
+        Optional<Keyring> keyring = node.find(EncryptionConfig.class).map(keys -> keys.readKeyring(disk));
+        keyring.ifPresent(found -> {
+            Refusal.unless(
+                    found.dataKeyId().equals(node.encryption().keyId()),
+                    "encryption.keyring was replaced by that of another data key.");
+            repository.add(found);
+        });
+        meter.expect(state.lastGood.get().map(BackupApi.Summary::bytes).orElse(0L));
+        // The node may have stopped just after it committed this backup.
+        Optional<Backup> committed = repository.all().stream()
+                .filter(each -> each.name().equals(task.id()))
+                .findFirst();
+        Backup backup = committed.isPresent() ? committed.get() : write(repository, kinds, disk);
+        Manifest manifest = repository.manifest(backup);
+        state.fenced(task, txn -> {
+            if (backup.isComplete()) {
+                state.lastGood.put(txn, summarize(backup, manifest));
+            }
+        });
+        LOG.info(
+                "Created backup {}: {}, of which {} were uploaded",
+                backup.name(),
+                Formats.bytes(manifest.bytes()),
+                Formats.bytes(manifest.uploadedBytes()));
+        if (config.keep() > 0) {
+            prune(repository, backup, keyring);
+        }
+        Refusal.unless(
+                backup.isComplete(), "Backup " + backup.name() + " is partial. " + String.join(" ", manifest.errors()));
+    }
+
+    private Backup write(Repository repository, Set<String> kinds, Disk disk)
+            throws InterruptedException, ExecutionException {
+        Path scratch = node.folder().resolve("backup/scratch");
+        disk.delete(scratch);
+        disk.createFolders(scratch);
+        disk.hide(scratch);
+        try (BackupWriter writer = new BackupWriter(repository, scratch.resolve("index"), node.ports(), meter)) {
+            boolean incremental =
+                    writer.reuseExisting(task.kind() == Task.Kind.FULL_BACKUP ? Duration.ZERO : config.fullEvery());
+            Set<String> elsewhere = new TreeSet<>(kinds);
+            for (BackupSource source : node.use(BackupSources.class).all()) {
+                elsewhere.remove(source.kind());
+                if (source.kind().equals(SpaceBackup.KIND)) {
+                    writer.add(source);
+                } else {
+                    writer.tryAdd(source);
+                }
+            }
+            elsewhere.forEach(kind -> writer.addError(kind, "Its component runs only on other nodes."));
+            Manifest manifest = writer.finish();
+            if (!incremental) {
+                testRestore(repository, manifest, scratch.resolve("test"), disk);
+            }
+            state.fenced(task, _ -> {});
+            return writer.commit(task.id(), manifest);
+        } finally {
+            disk.delete(scratch);
+        }
+    }
+
+    /** With the code of a real restore. Nothing else can be restored without the spaces. */
+    private void testRestore(Repository repository, Manifest manifest, Path folder, Disk disk) {
+        meter.begin("test restore");
+        manifest.stored().stream()
+                .filter(item -> item.kind().equals(SpaceBackup.KIND))
+                .forEach(space -> {
+                    disk.createFolders(folder);
+                    SpaceBackup.unpack(
+                            repository.records(space, _ -> meter.requireWanted()), folder, node.encryption(), disk);
+                    disk.list(folder)
+                            .forEach(file -> SpaceBackup.load(
+                                    file, folder.resolve(file.getFileName() + ".loaded"), node.encryption(), disk));
+                    disk.delete(folder);
+                });
+    }
+
+    private void prune(Repository repository, Backup backup, Optional<Keyring> keyring) {
+        meter.begin("deleting old backups");
+        try {
+            keyring.ifPresent(repository::retainOnly);
+            repository.prune(backup, config.keep());
+        } catch (Failure | UncheckedIOException e) {
+            throw new Refusal("Created backup " + backup.name()
+                    + ", but failed to delete old ones (backup.keep: 0 turns that off). " + e.getMessage());
+        }
+    }
+
+    private BackupApi.Summary summarize(Backup backup, Manifest manifest) {
+        return new BackupApi.Summary(
+                backup.name(),
+                config.to().orElseThrow().url(),
+                backup.time().toEpochMilli(),
+                manifest.finishedMillis(),
+                manifest.bytes(),
+                manifest.uploadedBytes(),
+                node.encryption().isEnabled(),
+                manifest.items().size(),
+                manifest.items().stream()
+                        .sorted(Comparator.comparingLong(Manifest.Item::bytes).reversed())
+                        .limit(ITEMS_SUMMARIZED)
+                        .toList());
+    }
+}

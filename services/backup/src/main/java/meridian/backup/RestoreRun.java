@@ -1,0 +1,86 @@
+package meridian.backup;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import meridian.backup.repository.Manifest;
+import meridian.backup.repository.Repository;
+import meridian.component.BackupSource;
+import meridian.component.BackupSources;
+import meridian.component.NodeContext;
+import meridian.component.PendingRestore;
+import meridian.raft.Failures;
+import meridian.server.Refusal;
+import meridian.spaces.SpaceBackup;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores items into the running cluster. */
+record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
+
+    private BackupSource source(String kind) {
+        return node.use(BackupSources.class).all().stream()
+                .filter(each -> each.kind().equals(kind))
+                .findFirst()
+                .orElseThrow(() -> new Refusal(
+                        "The configuration of " + task.node() + " does not enable the component for a " + kind + "."));
+    }
+
+    /** All but the spaces, which the nodes started with. An item that fails does not hold up the others. */
+    void restoreCluster(BackupConfig config) throws InterruptedException {
+        RestoreSource from =
+                RestoreSource.JSON.decode().apply(node.use(PendingRestore.class).description());
+        Repository repository = from.open(config.to(), node.ports().disk());
+        List<Manifest.Item> missing = repository.manifest(repository.find(from.backup())).stored().stream()
+                .filter(item -> !item.kind().equals(SpaceBackup.KIND)
+                        && state.restored(item).get().isEmpty())
+                .toList();
+        meter.expect(missing.stream().mapToLong(Manifest.Item::bytes).sum());
+        Map<String, String> errors = new TreeMap<>();
+        for (Manifest.Item item : missing) {
+            try {
+                restore(repository, item, item.name());
+                state.fenced(task, txn -> state.restored(item).put(txn, true));
+            } catch (ExecutionException | RuntimeException e) {
+                meter.requireWanted();
+                LOG.debug("Failed to restore {}", item.title(), e);
+                errors.putIfAbsent(item.kind(), "Failed to restore " + item.title() + ": " + Failures.message(e));
+            }
+        }
+        Refusal.unless(errors.isEmpty(), String.join(" ", errors.values()));
+    }
+
+    void restoreItem(Repository repository) throws InterruptedException, ExecutionException {
+        BackupApi.RestoreItem wanted = Objects.requireNonNull(task.item());
+        String title = wanted.kind() + " " + wanted.name();
+        Manifest.Item item = repository.manifest(repository.find(wanted.backup())).stored().stream()
+                .filter(each -> each.title().equals(title))
+                .findFirst()
+                .orElseThrow(() -> new Refusal("The backup has no " + title + ": see meridian backup show."));
+        meter.expect(2 * item.bytes());
+        meter.begin("verifying " + title);
+        repository.verify(item, meter::skipped);
+        // After a restart of the node, what exists under the name is this task's own work.
+        if (!state.creating.get().equals(Optional.of(task.id()))) {
+            Refusal.unless(
+                    !source(item.kind()).exists(wanted.as()),
+                    "There is already a " + item.kind() + " " + wanted.as() + ", and a restore overwrites nothing.");
+            state.fenced(task, txn -> state.creating.put(txn, task.id()));
+        }
+        restore(repository, item, wanted.as());
+    }
+
+    private void restore(Repository repository, Manifest.Item item, String name)
+            throws InterruptedException, ExecutionException {
+        meter.begin(item.title());
+        source(item.kind()).restore(name, repository.records(item, bytes -> {
+            meter.skipped(bytes);
+            Refusal.unless(!node.diskAlarm().wasRefusing(), "A disk is full, except for node.disk-reserve.");
+        }));
+        LOG.info("Restored {} {}", item.kind(), name);
+    }
+}

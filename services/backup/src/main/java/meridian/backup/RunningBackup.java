@@ -1,0 +1,153 @@
+package meridian.backup;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.Reloadable;
+import meridian.component.UserApi;
+import meridian.server.AdminHandler;
+import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** Backups on one node: their operations, status and metrics. The status needs no login, so it names no item. */
+final class RunningBackup implements Reloadable<BackupConfig> {
+    private final NodeContext node;
+    private final BackupState state;
+    private final TaskRunner runner;
+    private final BackupSchedule schedule;
+    private final UserApi api;
+    private volatile BackupConfig config;
+
+    private record Details(long lastGoodMillis, String note) {}
+
+    RunningBackup(BackupConfig initial, NodeContext node) {
+        this.config = initial;
+        this.node = node;
+        this.state = new BackupState(node);
+        this.runner = new TaskRunner(node, state, () -> config);
+        this.schedule = new BackupSchedule(node, state, runner, () -> config);
+        this.api = new UserApi(node);
+        api.audited(BackupApi.START, forRoot(full -> begin(full ? Task.Kind.FULL_BACKUP : Task.Kind.BACKUP, null)));
+        api.audited(BackupApi.RESTORE, forRoot(item -> begin(Task.Kind.RESTORE_ITEM, item)));
+        api.audited(BackupApi.CANCEL, forRoot(_ -> cancel()));
+        api.local(BackupApi.STATUS, forRoot(_ -> report()));
+        node.metrics()
+                .observe(() -> this)
+                .gauge(
+                        "meridian.backup.last.success.timestamp.seconds",
+                        "Start time of the newest complete backup; 0 if there is none",
+                        each -> each.lastGood().getEpochSecond())
+                .gauge(
+                        "meridian.backup.interval.seconds",
+                        "Backup interval; 0 if none are scheduled",
+                        each -> each.config.to().isPresent()
+                                ? each.config.every().toSeconds()
+                                : 0);
+    }
+
+    private static <Q, R> UserApi.Handler<Q, R> forRoot(Function<Q, R> handler) {
+        return (request, body) -> {
+            request.require(
+                    body instanceof BackupApi.RestoreItem item
+                            ? item.kind() + " " + item.name() + " as " + item.as()
+                            : "",
+                    request.user().admin().map(_ -> "Backups require the role root: permission denied."));
+            return handler.apply(body);
+        };
+    }
+
+    private String begin(Task.Kind kind, BackupApi.@Nullable RestoreItem item) {
+        config.requireDestination();
+        String id = state.begin(kind, item);
+        node.state().catchUp();
+        return id;
+    }
+
+    private boolean cancel() {
+        state.end(
+                state.task
+                        .get()
+                        .filter(Task::running)
+                        .orElseThrow(() -> new Refusal("No backup or restore is running.")),
+                "The task was canceled.");
+        return true;
+    }
+
+    private BackupApi.Status report() {
+        Optional<Task> task = state.task.get();
+        return new BackupApi.Status(
+                task.orElse(null),
+                task.filter(Task::running).map(runner::progress).orElse(BackupApi.Progress.NONE),
+                state.lastGood.get().orElse(null));
+    }
+
+    @Override
+    public void reload(BackupConfig next) {
+        if (!next.equals(config)) {
+            config = next;
+            schedule.configChanged();
+        }
+    }
+
+    private Instant lastGood() {
+        return Instant.ofEpochMilli(Math.max(
+                schedule.newest().toEpochMilli(),
+                state.lastGood.get().map(BackupApi.Summary::startedMillis).orElse(0L)));
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        Instant last = lastGood();
+        boolean none = last.equals(Instant.EPOCH);
+        String time = last.truncatedTo(ChronoUnit.SECONDS).toString();
+        ComponentStatus status = (node.isRestoring()
+                        ? new ComponentStatus(
+                                ComponentStatus.State.STARTING, "restoring the cluster: see meridian backup status")
+                        : config.to()
+                                .map(to -> new ComponentStatus(
+                                        ComponentStatus.State.READY,
+                                        to.url() + ": " + (none ? "none seen yet" : "last good one " + time)))
+                                .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, "")))
+                .withDetails(
+                        new Details(last.toEpochMilli(), none ? "" : "The last good backup is from " + time + "."));
+        if (none) {
+            status = status.with(Problem.advice(
+                    "There is no backup", "Set backup.to in the nodes' configuration; that needs no restart."));
+        }
+        if (!schedule.error().isEmpty()) {
+            status = status.with(
+                    Problem.warning("Backups fail on " + node.links().self(), schedule.error()));
+        }
+        return Optional.of(state.task
+                .get()
+                .filter(task -> !task.error().isEmpty())
+                .flatMap(RunningBackup::problem)
+                .map(status::with)
+                .orElse(status));
+    }
+
+    private static Optional<Problem> problem(Task failed) {
+        Problem problem = failed.kind().isBackup()
+                ? Problem.warning("The last backup failed", "The next one resumes from what it has uploaded.")
+                : Problem.critical(
+                        "The restore of the cluster fails",
+                        "It is retried. Until it succeeds or is canceled, only the spaces are served.");
+        return Optional.of(problem.with("meridian backup status", "shows the error"))
+                .filter(_ -> failed.kind().isBackup() || failed.running());
+    }
+
+    @Override
+    public Map<String, AdminHandler> pages() {
+        return api.pages();
+    }
+
+    @Override
+    public void close() {
+        runner.close();
+    }
+}

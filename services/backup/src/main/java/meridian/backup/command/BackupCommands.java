@@ -1,0 +1,193 @@
+package meridian.backup.command;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import meridian.backup.BackupApi;
+import meridian.backup.Task;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.ProgressBar;
+import meridian.command.RemoteCommand;
+import meridian.component.Formats;
+import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands that act on a running cluster. */
+public abstract class BackupCommands extends RemoteCommand {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+    private BackupCommands(CommandContext context) {
+        super(context);
+    }
+
+    public static CommandEntry group(CommandContext context) {
+        return CommandEntry.group(
+                "backup",
+                "Creates, inspects and restores backups.",
+                () -> List.of(
+                        CommandEntry.of("now", () -> new Now(context)),
+                        CommandEntry.of("status", () -> new ShowStatus(context)),
+                        CommandEntry.of("cancel", () -> new Cancel(context)),
+                        CommandEntry.of("list", () -> new LocationCommand.ListBackups(context)),
+                        CommandEntry.of("show", () -> new LocationCommand.Show(context)),
+                        CommandEntry.of("verify", () -> new LocationCommand.Verify(context)),
+                        CommandEntry.of("restore", () -> new RestoreCommand(context)),
+                        CommandEntry.of("restore-item", () -> new RestoreItem(context))));
+    }
+
+    /** Shows the task's progress, and throws if it fails. */
+    final BackupApi.Status await(ClusterConnection cluster, String id) {
+        try (ProgressBar bar = screen.progressBar(OutputFormat.text)) {
+            while (!Thread.currentThread().isInterrupted()) {
+                BackupApi.Status status = BackupApi.STATUS.send(cluster, true);
+                Task task = Optional.ofNullable(status.task())
+                        .filter(found -> found.id().equals(id))
+                        .orElseThrow(() -> new Failure("Another task has begun: see meridian backup status."));
+                if (!task.running()) {
+                    bar.erase();
+                    Refusal.unless(task.error().isEmpty(), task.error());
+                    return status;
+                }
+                BackupApi.Progress progress = status.progress();
+                bar.show(
+                        Math.min(progress.bytes(), progress.totalBytes()),
+                        progress.totalBytes() + 1,
+                        describe(progress));
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+        throw new Failure("The task continues: see meridian backup status.");
+    }
+
+    private static String describe(BackupApi.Progress progress) {
+        return Formats.bytes(progress.bytes())
+                + (progress.totalBytes() > progress.bytes() ? " of about " + Formats.bytes(progress.totalBytes()) : "")
+                + (progress.item().isEmpty() ? "" : ", " + progress.item());
+    }
+
+    private static String describe(BackupApi.Summary backup) {
+        return "%s with %s in %s; uploaded %s"
+                .formatted(
+                        Formats.count(backup.items(), "item"),
+                        Formats.bytes(backup.bytes()),
+                        Formats.duration(backup.finishedMillis() - backup.startedMillis()),
+                        Formats.bytes(backup.uploadedBytes()));
+    }
+
+    @Command(
+            name = "now",
+            description = "Creates a backup at a node's backup.to, and prints its name.",
+            footer = {"", "Examples:", "  meridian backup now"})
+    static final class Now extends BackupCommands {
+        @Option(names = "--full", description = "Uploads everything again, as after damage to earlier backups.")
+        private boolean full;
+
+        Now(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            BackupApi.Summary created = Objects.requireNonNull(
+                    await(cluster, BackupApi.START.send(cluster, full)).lastGood());
+            screen.remark("Backed up " + describe(created) + ".");
+            screen.print(created.name());
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = "Shows the last good backup, and the progress or error of a backup or restore.",
+            footer = {"", "Examples:", "  meridian backup status"})
+    static final class ShowStatus extends BackupCommands {
+        ShowStatus(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            BackupApi.Status status = BackupApi.STATUS.send(cluster, true);
+            BackupApi.Summary last = status.lastGood();
+            screen.print(
+                    last == null
+                            ? "This cluster has not completed a backup."
+                            : "Last good backup: " + last.name() + " (" + describe(last) + ")");
+            Optional.ofNullable(status.task()).ifPresent(task -> {
+                String what = (task.kind().isBackup() ? "backup" : "restore") + " on " + task.node();
+                screen.print(
+                        task.running()
+                                ? "Running a " + what + ": " + describe(status.progress())
+                                : "The last task, a " + what + (task.error().isEmpty() ? ", succeeded." : ", failed."));
+                if (!task.error().isEmpty()) {
+                    screen.print("Error: " + task.error());
+                }
+            });
+        }
+    }
+
+    @Command(
+            name = "cancel",
+            description = "Stops the running backup or restore.",
+            footer = {
+                "",
+                "What a restore has written stays. A restored cluster then serves without the rest.",
+                "",
+                "Examples:",
+                "  meridian backup cancel"
+            })
+    static final class Cancel extends BackupCommands {
+        Cancel(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            BackupApi.CANCEL.send(cluster, true);
+            screen.remark("Canceled the task.");
+        }
+    }
+
+    @Command(
+            name = "restore-item",
+            description = "Restores one item from a node's backup.to into the running cluster.",
+            footer = {"", "Examples:", "  meridian backup restore-item topic orders --as orders-yesterday"})
+    static final class RestoreItem extends BackupCommands {
+        @Parameters(
+                index = "0",
+                paramLabel = "KIND",
+                description = "As in `backup show`, such as space, topic, bucket or database.")
+        private String kind = "";
+
+        @Parameters(index = "1", paramLabel = "ITEM", description = "Its name in the backup.")
+        private String item = "";
+
+        @Option(
+                names = "--as",
+                paramLabel = "NAME",
+                description = "The new name, which must not be in use (default: the same).")
+        private @Nullable String as;
+
+        @Option(names = "--name", paramLabel = "NAME", description = LocationCommand.WHICH)
+        private String backup = "";
+
+        RestoreItem(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            String name = Objects.requireNonNullElse(as, item);
+            await(cluster, BackupApi.RESTORE.send(cluster, new BackupApi.RestoreItem(backup, kind, item, name)));
+            screen.print("Restored " + kind + " \"" + name + "\".");
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package meridian.backup.repository;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import meridian.base.Clock;
+import meridian.base.Environment;
+import meridian.component.BackupSource;
+import meridian.raft.Failures;
+import meridian.server.Refusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes one backup. It reuses the packs of the previous one, and those that an interrupted one has left. */
+public final class BackupWriter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(BackupWriter.class);
+
+    private final Repository repository;
+    private final Clock clock;
+    private final Listener listener;
+    private final PackWriter packs;
+    private final List<Manifest.Item> items = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
+    private final Map<Long, Long> used = new HashMap<>();
+    private long fullMillis;
+    private long uploadedBytes;
+
+    /** Its methods may block to limit the rate, or throw to cancel the backup. */
+    public interface Listener {
+        void begin(String item);
+
+        void read(long bytes);
+
+        /** Immutable records that were not read. */
+        void skipped(long bytes);
+    }
+
+    public BackupWriter(Repository repository, Path scratch, Environment machine, Listener listener) {
+        this.repository = repository;
+        this.clock = machine.clock();
+        this.listener = listener;
+        this.fullMillis = clock.unixMillis();
+        this.packs = new PackWriter(repository, scratch, machine, bytes -> uploadedBytes += bytes);
+    }
+
+    /**
+     * Loads the indexes of the reusable packs.
+     *
+     * @param fullEvery how old the last full backup may be
+     * @return false if this is a full backup
+     */
+    public boolean reuseExisting(Duration fullEvery) {
+        Set<Long> present =
+                Repository.ids(Repository.PACKS, repository.storage().names());
+        Set<Long> unreferenced = new HashSet<>(present);
+        Map<Long, Long> previous = new HashMap<>();
+        long chain = 0;
+        for (Backup backup : repository.all()) {
+            Optional<Manifest> manifest = repository.findManifest(backup);
+            manifest.ifPresent(found -> unreferenced.removeAll(found.packs().keySet()));
+            if (manifest.isPresent() && backup.time().toEpochMilli() <= fullMillis) {
+                if (backup.isComplete() || manifest.get().fullMillis() != chain) {
+                    previous.clear();
+                }
+                manifest.get().packs().forEach((pack, bytes) -> previous.merge(pack, bytes, Math::max));
+                chain = manifest.get().fullMillis();
+            }
+        }
+        unreferenced.forEach(pack -> packs.reuse(pack, Long.MAX_VALUE));
+        if (previous.isEmpty() || fullMillis - chain >= fullEvery.toMillis()) {
+            return false;
+        }
+        fullMillis = chain;
+        previous.keySet().retainAll(present);
+        previous.forEach(packs::reuse);
+        return true;
+    }
+
+    /** Writes the items of a source, or throws. */
+    public void add(BackupSource source) throws InterruptedException, ExecutionException {
+        source.backUp(new BackupSource.Items() {
+            @Override
+            public BackupSource.Item begin(String name) {
+                listener.begin(source.kind() + " " + name);
+                return new ItemWriter(source.kind(), name);
+            }
+
+            @Override
+            public void exclude(String name, String reason) {
+                items.add(new Manifest.Item(source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, ""));
+            }
+        });
+    }
+
+    /** As {@link #add}, but a failure of the source only makes the backup partial. */
+    public void tryAdd(BackupSource source) throws InterruptedException, ExecutionException {
+        try {
+            add(source);
+        } catch (ExecutionException | RuntimeException e) {
+            if (packs.hasFailed()
+                    || e instanceof CancellationException
+                    || Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            LOG.warn("Failed to back up the items of kind {}", source.kind(), e);
+            addError(source.kind(), Failures.message(e));
+        }
+    }
+
+    public void addError(String kind, String reason) {
+        errors.add(kind + ": " + reason);
+    }
+
+    /** Uploads the last pack. Afterwards the items can be read. */
+    public Manifest finish() {
+        packs.flush();
+        return new Manifest(Manifest.FORMAT, fullMillis, clock.unixMillis(), uploadedBytes, items, errors, used);
+    }
+
+    /** Makes the backup visible. */
+    public Backup commit(String name, Manifest manifest) {
+        Refusal.unless(
+                Repository.ids(Repository.PACKS, repository.storage().names()).containsAll(used.keySet()),
+                "Packs were deleted during the backup.");
+        Backup backup = new Backup(name, errors.isEmpty() ? Backup.Kind.COMPLETE : Backup.Kind.PARTIAL);
+        repository.put(backup, manifest);
+        return backup;
+    }
+
+    @Override
+    public void close() {
+        packs.close();
+    }
+
+    private final class ItemWriter extends RecordWriter implements BackupSource.Item {
+        private final String kind;
+        private final String name;
+        private final long asOfMillis = clock.unixMillis();
+
+        ItemWriter(String kind, String name) {
+            super(BackupWriter.this.packs, BackupWriter.this.listener);
+            this.kind = kind;
+            this.name = name;
+        }
+
+        @Override
+        public void finish(String summary) {
+            Tree tree = close();
+            tree.addUsageTo(BackupWriter.this.used);
+            items.add(new Manifest.Item(
+                    kind, name, asOfMillis, tree.bytes(), summary, tree.root().text()));
+        }
+    }
+}

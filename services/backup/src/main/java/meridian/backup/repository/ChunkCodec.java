@@ -1,0 +1,49 @@
+package meridian.backup.repository;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import meridian.base.Bytes;
+import meridian.base.Encryption;
+
+/** Names, compresses and encrypts chunks. For one thread. */
+final class ChunkCodec {
+    private static final String HMAC = "HmacSHA256";
+    private static final int ID_BYTES = 16;
+    private static final int LEVEL = 1;
+
+    private final Encryption encryption;
+    private final Mac mac;
+
+    ChunkCodec(Encryption encryption) {
+        this.encryption = encryption;
+        try {
+            this.mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(encryption.derive("backup chunk ids"), HMAC));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has " + HMAC, e);
+        }
+    }
+
+    Bytes id(byte[] plaintext) {
+        return Bytes.wrap(Arrays.copyOf(mac.doFinal(plaintext), ID_BYTES));
+    }
+
+    byte[] encode(byte[] plaintext) {
+        return encryption.encrypt(Zstd.compress(plaintext, LEVEL));
+    }
+
+    /** Empty if it is damaged. */
+    Optional<byte[]> decode(ChunkRef chunk, byte[] stored) {
+        try {
+            return Optional.of(Zstd.decompress(encryption.decrypt(stored), chunk.plainLength()))
+                    .filter(plaintext -> id(plaintext).equals(chunk.id()));
+        } catch (Encryption.InvalidRecord | ZstdException _) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package meridian.backup.repository;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Encryption;
+import meridian.base.Hashes;
+import meridian.cluster.Rpc;
+import meridian.command.Failure;
+import meridian.s3.RemoteStorage;
+import meridian.server.Refusal;
+import meridian.server.encryption.Keyring;
+import meridian.server.encryption.MasterKeys;
+
+/**
+ * The backups at one destination. No file is ever rewritten, so a key that can only create objects suffices.
+ *
+ * <pre>
+ * lineage         the cluster that owns the destination
+ * keyrings/ID     the data key, encrypted with the master key ID
+ * packs/XX/ID     chunks
+ * indexes/XX/ID   the chunks of a pack, written once the pack was read back
+ * NAME/manifest   a backup
+ * </pre>
+ */
+public record Repository(RemoteStorage storage, Encryption encryption) {
+    static final String PACKS = "packs/";
+    static final String INDEXES = "indexes/";
+    private static final String KEYRINGS = "keyrings/";
+    private static final String LINEAGE = "lineage";
+    private static final Pattern BACKUP_FILE = Pattern.compile("(" + Backup.NAME + ")/([^/]+)");
+    private static final Rpc.Codec<Manifest> JSON = Rpc.Codec.json(Manifest.class);
+    private static final int CHECKSUM_BYTES = 32;
+
+    /** A file is missing, truncated or changed. */
+    public static Failure damaged(String file) {
+        return new Failure("The backup is damaged: " + file + " is missing or does not match its checksum.");
+    }
+
+    /**
+     * Binds the destination to one cluster and those restored from it. Otherwise a reinstalled cluster would displace the good backups
+     * with empty ones.
+     */
+    public void claim(Bytes lineage) {
+        Bytes own = lineage.concat(Bytes.utf8(encryption.keyId()));
+        Optional<Bytes> found = read(LINEAGE).map(Bytes::wrap);
+        if (found.isEmpty()) {
+            storage.put(LINEAGE, own.array());
+        } else if (!found.get().equals(own)) {
+            throw new Failure(
+                    found.get().startsWith(lineage)
+                            ? "The backups there differ from this cluster in their encryption: choose another backup.to."
+                            : "The backups there belong to another cluster: restore one, or choose another backup.to.");
+        }
+    }
+
+    /** Makes the master key sufficient for a restore. */
+    public void add(Keyring keyring) {
+        String file = KEYRINGS + keyring.masterKeyId();
+        if (read(file).isEmpty()) {
+            storage.put(file, keyring.encode());
+        }
+    }
+
+    /** Keeps earlier master keys from opening the backups. */
+    public void retainOnly(Keyring keyring) {
+        keyringFiles()
+                .filter(file -> !file.equals(KEYRINGS + keyring.masterKeyId()))
+                .forEach(storage::delete);
+    }
+
+    private Stream<String> keyringFiles() {
+        return storage.names().stream().filter(file -> file.matches(KEYRINGS + "\\p{XDigit}+"));
+    }
+
+    /** The keyring that these keys open; empty if the backups are not encrypted. */
+    public Optional<Keyring> keyring(MasterKeys keys, Disk disk) {
+        List<String> files = keyringFiles().toList();
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        Refusal.unless(keys.isSet(), "The backups are encrypted: pass --key-file or --key-command.");
+        String file = keys.ids(disk).stream()
+                .map(KEYRINGS::concat)
+                .filter(files::contains)
+                .findFirst()
+                .orElse(files.getFirst());
+        try {
+            return read(file).map(Keyring::parse);
+        } catch (IllegalArgumentException _) {
+            throw damaged(file);
+        }
+    }
+
+    public Repository unlock(MasterKeys keys, Disk disk) {
+        return new Repository(
+                storage,
+                keyring(keys, disk).map(keyring -> keyring.unlock(keys, disk)).orElse(Encryption.NONE));
+    }
+
+    /** Oldest first. Other files are ignored. */
+    public List<Backup> all() {
+        return storage.names().stream()
+                .map(BACKUP_FILE::matcher)
+                .filter(Matcher::matches)
+                .flatMap(file -> Stream.of(Backup.Kind.values())
+                        .filter(kind -> kind.file.equals(file.group(2)))
+                        .map(kind -> new Backup(file.group(1), kind)))
+                .toList();
+    }
+
+    /** @param name empty for the newest complete one */
+    public Backup find(String name) {
+        return all().reversed().stream()
+                .filter(each -> name.isEmpty() ? each.isComplete() : each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new Failure(
+                        name.isEmpty()
+                                ? "There is no complete backup at this location."
+                                : "There is no backup " + name + "."));
+    }
+
+    public Manifest manifest(Backup backup) {
+        Refusal.unless(
+                backup.kind() != Backup.Kind.FORMAT_1,
+                backup.name()
+                        + " is from an earlier version: it has only spaces, and can only be restored as a whole.");
+        return findManifest(backup).orElseThrow(() -> damaged(backup.file()));
+    }
+
+    /** Empty if it is damaged. */
+    public Optional<Manifest> findManifest(Backup backup) {
+        Optional<Manifest> manifest = readChecked(backup.file()).map(JSON.decode());
+        Refusal.unless(
+                manifest.stream().allMatch(found -> found.format() == Manifest.FORMAT),
+                backup.name() + " is from a newer version of Meridian.");
+        return manifest;
+    }
+
+    void put(Backup backup, Manifest manifest) {
+        putChecked(backup.file(), JSON.encode().apply(manifest));
+        manifest(backup);
+    }
+
+    /** Each chunk is verified before its first record is returned. */
+    public Iterator<byte[]> records(Manifest.Item item, LongConsumer progress) {
+        return new RecordReader(this, ChunkRef.parse(item.root()), progress);
+    }
+
+    public void verify(Manifest.Item item, LongConsumer progress) {
+        records(item, progress).forEachRemaining(_ -> {});
+    }
+
+    /**
+     * Deletes old backups, and then the packs that none uses. It counts back from the backup just made: those with a later time, as from
+     * a wrong clock, displace none. A partial backup displaces only partial ones. No other backup may be running.
+     */
+    public void prune(Backup newest, int keep) {
+        List<String> files = storage.names();
+        int kept = 1;
+        Set<Long> used = new HashSet<>();
+        for (Backup each : all().reversed()) {
+            if (each.time().isBefore(newest.time()) && (!each.isComplete() || (newest.isComplete() && ++kept > keep))) {
+                storage.delete(each.file());
+                files.stream()
+                        .filter(file -> file.startsWith(each.name() + "/") && !file.equals(each.file()))
+                        .forEach(storage::delete);
+            } else if (each.kind() != Backup.Kind.FORMAT_1) {
+                used.addAll(manifest(each).packs().keySet());
+            }
+        }
+        // After a partial backup, the unused packs are what the next one resumes from.
+        for (String folder : newest.isComplete() ? List.of(INDEXES, PACKS) : List.<String>of()) {
+            ids(folder, files).stream()
+                    .filter(pack -> !used.contains(pack))
+                    .forEach(pack -> storage.delete(file(folder, pack)));
+        }
+    }
+
+    static String file(String folder, long pack) {
+        String id = HexFormat.of().toHexDigits(pack);
+        return folder + id.substring(0, 2) + "/" + id;
+    }
+
+    static Set<Long> ids(String folder, List<String> files) {
+        return files.stream()
+                .map(Pattern.compile(folder + "../(\\p{XDigit}{16})")::matcher)
+                .filter(Matcher::matches)
+                .map(file -> HexFormat.fromHexDigitsToLong(file.group(1)))
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    /** Returns the size of the file. */
+    int putChecked(String file, byte[] content) {
+        byte[] stored = encryption.encrypt(
+                Bytes.wrap(Hashes.sha256().digest(content))
+                        .concat(Bytes.wrap(content))
+                        .array(),
+                Bytes.utf8(file).array());
+        storage.put(file, stored);
+        return stored.length;
+    }
+
+    /** Empty if it is missing or damaged. */
+    Optional<byte[]> readChecked(String file) {
+        try {
+            byte[] both = encryption.decrypt(
+                    read(file).orElse(new byte[0]), Bytes.utf8(file).array());
+            return Optional.of(Arrays.copyOfRange(both, Math.min(CHECKSUM_BYTES, both.length), both.length))
+                    .filter(content -> Bytes.wrap(both)
+                            .startsWith(Bytes.wrap(Hashes.sha256().digest(content))));
+        } catch (Encryption.InvalidRecord _) {
+            return Optional.empty();
+        }
+    }
+
+    Optional<byte[]> read(String file) {
+        return read(file, 0, RemoteStorage.END);
+    }
+
+    Optional<byte[]> read(String file, long from, long to) {
+        return storage.open(file, from, to).map(in -> {
+            try (in) {
+                return new BufferedInputStream(in, to == RemoteStorage.END ? 1 << 17 : (int) (to - from))
+                        .readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(file + ": " + e.getMessage(), e);
+            }
+        });
+    }
+}

@@ -1,0 +1,296 @@
+package meridian.backup.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Encryption;
+import meridian.base.Environment;
+import meridian.base.Hashes;
+import meridian.base.Machine;
+import meridian.base.Randomness;
+import meridian.component.BackupSource;
+import meridian.s3.StorageLocation;
+import meridian.server.Refusal;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RepositoryTest {
+    private static final Duration MONTH = Duration.ofDays(30);
+
+    private final Disk disk = Machine.disk();
+    private final Path home;
+    private Repository repository;
+    private int day;
+
+    private record Source(Consumer<BackupSource.Records> content) implements BackupSource, BackupWriter.Listener {
+        @Override
+        public String kind() {
+            return "thing";
+        }
+
+        @Override
+        public void backUp(Items items) {
+            Item item = items.begin("one");
+            content.accept(item);
+            item.finish("");
+        }
+
+        @Override
+        public boolean exists(String name) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void restore(String name, Iterator<byte[]> records) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void begin(String item) {}
+
+        @Override
+        public void read(long bytes) {}
+
+        @Override
+        public void skipped(long bytes) {}
+    }
+
+    RepositoryTest(@TempDir Path home) {
+        this.home = home;
+        this.repository = new Repository(
+                new StorageLocation(home.resolve("safe").toString(), "", Optional.empty(), Optional.empty()).open(disk),
+                Encryption.NONE);
+    }
+
+    private void encrypt() {
+        repository = new Repository(
+                repository.storage(), Encryption.with(new byte[Encryption.KEY_BYTES], Machine.randomness()));
+    }
+
+    private static List<byte[]> records(int count, int size, long seed) {
+        Randomness random = new SplittableRandom(seed)::nextLong;
+        return Stream.generate(() -> random.nextBytes(size))
+                .limit(count)
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    private Backup backUp(List<byte[]> records) throws Exception {
+        return backUp(out -> records.forEach(out::write));
+    }
+
+    /** A day after the last one. */
+    private Backup backUp(Consumer<BackupSource.Records> content) throws Exception {
+        Instant time = Instant.EPOCH.plus(Duration.ofDays(++day));
+        Source source = new Source(content);
+        try (BackupWriter writer = new BackupWriter(
+                repository, home.resolve("index"), Environment.ofMachine().with(time::toEpochMilli), source)) {
+            writer.reuseExisting(MONTH);
+            writer.tryAdd(source);
+            return writer.commit(Backup.name(time, "n1"), writer.finish());
+        }
+    }
+
+    private List<Bytes> read(Backup backup) {
+        List<Bytes> read = new ArrayList<>();
+        repository
+                .records(repository.manifest(backup).items().getFirst(), _ -> {})
+                .forEachRemaining(record -> read.add(Bytes.wrap(record)));
+        return read;
+    }
+
+    private void assertHas(Backup backup, List<byte[]> records) {
+        assertThat(read(backup).equals(records.stream().map(Bytes::wrap).toList()))
+                .as("the same records")
+                .isTrue();
+    }
+
+    private long uploaded(Backup backup) {
+        return repository.manifest(backup).uploadedBytes();
+    }
+
+    private List<Path> packs() {
+        return disk.walk(home.resolve("safe/packs"));
+    }
+
+    @Test
+    void records_of_any_size_are_read_in_order() throws Exception {
+        List<byte[]> records = Stream.of(
+                        records(50, 0, 1), records(40_000, 150, 2), records(20, 9000, 3), records(2, 3 << 20, 4))
+                .flatMap(List::stream)
+                .collect(Collectors.toCollection(ArrayList::new));
+        Collections.shuffle(records, new SplittableRandom(1));
+
+        assertHas(backUp(records), records);
+        assertHas(backUp(List.of()), List.of());
+    }
+
+    @Test
+    void inserted_and_deleted_records_change_only_their_chunks() throws Exception {
+        List<byte[]> records = records(20_000, 300, 1);
+        long first = uploaded(backUp(records));
+        records.removeFirst();
+        records.addAll(7000, records(200, 300, 2));
+
+        Backup second = backUp(records);
+
+        assertHas(second, records);
+        assertThat(uploaded(second)).isLessThan(first * 3 / 100);
+    }
+
+    @Test
+    void immutable_records_are_read_again_only_for_a_full_backup_or_if_their_pack_is_gone() throws Exception {
+        List<byte[]> records = records(30, 1000, 1);
+        List<Integer> reads = new ArrayList<>();
+        Consumer<BackupSource.Records> content = out -> out.writeImmutable("a", section -> {
+            reads.add(day);
+            records.forEach(section::write);
+        });
+
+        backUp(content);
+        repository.prune(backUp(content), 1);
+        assertHas(backUp(content), records);
+        packs().forEach(disk::delete);
+        assertHas(backUp(content), records);
+        day = 30;
+        backUp(content);
+
+        assertThat(reads).containsExactly(1, 4, 31);
+    }
+
+    @Test
+    void an_interrupted_backup_is_invisible_and_the_next_one_resumes_it() throws Exception {
+        List<byte[]> records = records(10, 1 << 20, 1);
+        assertThatThrownBy(() -> backUp(out -> {
+                    records.forEach(out::write);
+                    throw new CancellationException();
+                }))
+                .isInstanceOf(CancellationException.class);
+        assertThat(repository.all()).isEmpty();
+
+        Backup resumed = backUp(records);
+
+        assertHas(resumed, records);
+        assertThat(uploaded(resumed)).isLessThan(4 << 20);
+    }
+
+    @Test
+    void retention_keeps_the_newest_backups_their_packs_and_foreign_files() throws Exception {
+        repository.storage().put("notes/a", new byte[1]);
+        backUp(records(1, 100, 1));
+        List<Backup> kept = List.of(backUp(records(1, 100, 2)), backUp(records(1, 100, 3)), backUp(records(1, 100, 4)));
+
+        repository.prune(kept.get(1), 2);
+
+        assertThat(repository.all())
+                .isEqualTo(kept)
+                .allSatisfy(each -> assertThat(read(each)).hasSize(1));
+        assertThat(packs()).hasSize(3);
+        assertThat(home.resolve("safe/notes/a")).exists();
+    }
+
+    @Test
+    void a_mostly_unused_pack_is_eventually_deleted() throws Exception {
+        List<byte[]> records = records(10, 10_000, 1);
+        backUp(records);
+        backUp(records.subList(0, 2));
+
+        repository.prune(backUp(records.subList(0, 2)), 1);
+
+        assertHas(repository.find(""), records.subList(0, 2));
+        assertThat(packs().stream().mapToLong(disk::size).sum()).isLessThan(30_000);
+    }
+
+    @Test
+    void partial_backups_displace_no_complete_one() throws Exception {
+        Backup complete = backUp(records(1, 100, 1));
+
+        for (int i = 0; i < 2; i++) {
+            repository.prune(backUp(_ -> Refusal.unless(false, "It is down.")), 1);
+        }
+
+        assertThat(repository.all()).map(Backup::kind).containsExactly(Backup.Kind.COMPLETE, Backup.Kind.PARTIAL);
+        assertThat(repository.find("")).isEqualTo(complete);
+        assertHas(complete, records(1, 100, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_changed_truncated_or_missing_file_is_detected(boolean encrypted) throws Exception {
+        if (encrypted) {
+            encrypt();
+        }
+        Backup backup = backUp(records(5, 10_000, 1));
+        for (Path file : List.of(packs().getFirst(), home.resolve("safe").resolve(backup.file()))) {
+            byte[] intact = disk.read(file);
+            byte[] changed = intact.clone();
+            changed[changed.length / 2] ^= 1;
+            for (byte[] damaged : List.of(changed, Arrays.copyOf(intact, intact.length - 1), new byte[0])) {
+                disk.replace(file, damaged);
+                assertThatThrownBy(() -> read(backup))
+                        .hasMessageContainingAll("damaged", file.getFileName().toString());
+            }
+            disk.delete(file);
+            assertThatThrownBy(() -> read(backup)).hasMessageContaining("damaged");
+            disk.replace(file, intact);
+        }
+    }
+
+    @Test
+    void a_damaged_manifest_keeps_all_packs_from_being_deleted() throws Exception {
+        repository.storage().put(backUp(records(1, 100, 1)).file(), new byte[1]);
+        Backup second = backUp(records(1, 100, 2));
+
+        assertThatThrownBy(() -> repository.prune(second, 2)).hasMessageContaining("damaged");
+
+        assertThat(packs()).hasSize(2);
+    }
+
+    @Test
+    void a_backup_of_the_first_format_is_verified_and_its_names_stay_in_the_folder() {
+        String name = Backup.name(Instant.EPOCH, "n1");
+        String checksum = HexFormat.of().formatHex(Hashes.sha256().digest(new byte[3]));
+        Runnable fetch = () -> new Format1(repository, disk).fetch(repository.find(""), home);
+        repository.storage().put(name + "/a", new byte[3]);
+        repository
+                .storage()
+                .put(name + "/SHA256SUMS", Bytes.utf8(checksum + "  a\n").array());
+        fetch.run();
+        assertThat(home.resolve("a")).hasSize(3);
+
+        repository.storage().put(name + "/a", new byte[2]);
+        assertThatThrownBy(fetch::run).hasMessageContaining("/a is missing or");
+        for (String checksums : List.of("", checksum + "  ../a\n")) {
+            repository.storage().put(name + "/SHA256SUMS", Bytes.utf8(checksums).array());
+            assertThatThrownBy(fetch::run).hasMessageContaining("SHA256SUMS");
+        }
+    }
+
+    @Test
+    void a_destination_accepts_backups_of_only_one_cluster_and_data_key() {
+        repository.claim(Bytes.utf8("old"));
+
+        assertThatThrownBy(() -> repository.claim(Bytes.utf8("empty"))).hasMessageContaining("another cluster");
+        repository.claim(Bytes.utf8("old"));
+        encrypt();
+        assertThatThrownBy(() -> repository.claim(Bytes.utf8("old"))).hasMessageContaining("encryption");
+    }
+}
