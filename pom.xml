@@ -52,6 +52,10 @@
     <module>workers/model</module>
     <module>workers/query</module>
     <module>workers/pipeline</module>
+    <module>services/autoscale</module>
+    <module>services/messaging</module>
+    <module>services/postgres</module>
+    <module>services/zookeeper</module>
     <module>services/flow</module>
     <module>services/query</module>
     <module>examples/greeting</module>
@@ -101,6 +105,7 @@
     <luaj.version>3.0.1</luaj.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <jnats.version>2.25.1</jnats.version>
     <jedis.version>8.0.2</jedis.version>
     <redisson.version>4.8.0</redisson.version>
     <spring-data-redis.version>4.2.0</spring-data-redis.version>
@@ -111,7 +116,9 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <httpcore.version>5.3.6</httpcore.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
+    <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
+    <snappy.version>1.1.10.7</snappy.version>
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.0</jspecify.version>
 
@@ -266,6 +273,26 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-flow</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-messaging</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-autoscale</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -499,7 +526,7 @@
         <artifactId>curator-recipes</artifactId>
         <version>${curator.version}</version>
       </dependency>
-      <!-- Its client in plain Java. Netty is only for TLS there, and comes with gRPC. -->
+      <!-- It gets our version of Netty. -->
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
@@ -616,6 +643,11 @@
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-metadata</artifactId>
+        <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.kafka</groupId>
+        <artifactId>kafka-storage</artifactId>
         <version>${kafka.version}</version>
       </dependency>
       <dependency>

@@ -208,6 +208,30 @@ groups:
           summary: "{{ $labels.instance }} is reachable without TLS and authentication"
           description: "{{ $value }} ports, because `node.allow-insecure` is set. Configure `client.tls` and remove the setting."
 
+  - name: meridian-autoscale
+    rules:
+      - alert: MeridianAutoscaleSignalMissing
+        expr: sum by (cluster) (meridian_autoscale_targets{state="signal-missing"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} autoscaling targets lack a signal"
+          description: "They hold their size. `meridian scale list` names the signal and its error."
+      - alert: MeridianAutoscaleFailing
+        expr: sum by (cluster) (meridian_autoscale_targets{state=~"crash-loop|quota-exceeded|driver-.*|permission-denied|unavailable"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} autoscaling targets are failing"
+          description: "`meridian scale list` shows the reasons."
+      - alert: MeridianAutoscaleAtMaximum
+        expr: sum by (cluster) (meridian_autoscale_targets{state="limited"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} autoscaling targets need more than their maximum"
+          description: "Raise `max` in the target's file."
+
   - name: meridian-backup
     rules:
       - alert: MeridianBackupOverdue
@@ -323,6 +347,47 @@ groups:
           summary: "The consumer group {{ $labels.group }} has a growing lag of {{ $value }} messages"
           description: "`./meridian kafka group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."
 
+  - name: meridian-messaging
+    rules:
+      - alert: MeridianMessagingLosingMessages
+        expr: increase(meridian_messaging_slow_consumers_total[5m]) > 0 or increase(meridian_messaging_dropped_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps disconnecting slow consumers, or dropping messages"
+          description: "`meridian message top` shows the clients that are behind, and `meridian message bridge list` the bridges' errors."
+      - alert: MeridianMessagingSubscriptionsNearlyFull
+        expr: meridian_messaging_subscription_memory_ratio > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} will soon refuse subscriptions"
+          description: "Raise `messaging.memory` on all nodes."
+
+  - name: meridian-postgres
+    rules:
+      - alert: MeridianPostgresUnavailable
+        expr: max by (cluster) (meridian_postgres_databases{state="unavailable"}) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} PostgreSQL databases cannot commit"
+          description: "`meridian sql list` names the replicas that are needed."
+      - alert: MeridianPostgresLagging
+        expr: meridian_postgres_lag_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A PostgreSQL standby on {{ $labels.instance }} is over a minute behind"
+          description: "It serves no reads, and a failover may have to wait for its replay."
+      - alert: MeridianPostgresBackupFailing
+        expr: max by (cluster) (meridian_postgres_backups_failing > 0 or meridian_postgres_backup_overdue_seconds > 6 * 3600)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "PostgreSQL's backups or WAL archiving fail"
+          description: "WAL accumulates on the disks until it is archived. `meridian sql list` shows the error."
+
   - name: meridian-query
     rules:
       - alert: MeridianQueryWorkersFailing
@@ -372,3 +437,20 @@ groups:
         annotations:
           summary: "{{ $value }} time servers of {{ $labels.instance }} are falsetickers"
           description: "They are ignored, and cannot replace a server that fails. `./meridian time` lists them."
+
+  - name: meridian-zookeeper
+    rules:
+      - alert: MeridianZooKeeperUnavailable
+        expr: meridian_zookeeper_unavailable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "ZooKeeper does not serve on {{ $labels.instance }}"
+          description: "Its process fails, or it has no quorum. `meridian zk servers` shows the ensemble."
+      - alert: MeridianZooKeeperNearlyFull
+        expr: max by (cluster) (meridian_zookeeper_memory_ratio) > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "ZooKeeper will soon refuse writes"
+          description: "Delete znodes, or raise `zookeeper.memory`."

@@ -5,7 +5,12 @@ node:
   zone: "${env:ZONE:-local}"
   data: /var/lib/meridian/node
 cluster:
-  # The nodes that the cluster begins with. Later ones are added by `meridian member add` before the StatefulSet grows.
+  self:
+    id: "${env:POD_NAME}"
+    peer: "${env:POD_NAME}.meridian-peers.${env:POD_NAMESPACE}.svc:2380"
+    client: "https://${env:POD_NAME}.meridian-peers.${env:POD_NAMESPACE}.svc:2379"
+    metrics: "http://127.0.0.1:2381"
+  # The nodes that the cluster begins with. Later ones join them; see the script `resize`.
   members:
     - id: meridian-0
       peer: "meridian-0.meridian-peers.${env:POD_NAMESPACE}.svc:2380"
@@ -62,3 +67,19 @@ flow:
   tls:
     certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
     key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+postgres:
+  listen: "0.0.0.0:5432"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+zookeeper:
+  listen: "0.0.0.0:2181"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+messaging:
+  listen: "0.0.0.0:4222"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+    authorities: /etc/meridian/certificates/clients-authority.crt

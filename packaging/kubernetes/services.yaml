@@ -15,6 +15,11 @@ spec:
     - {name: dns-tcp, port: 8600, targetPort: dns-tcp}
     - {name: dns, port: 8600, targetPort: dns, protocol: UDP}
     - {name: webhook, port: 8700, targetPort: webhook}
+    - {name: nats, port: 4222, targetPort: nats}
+    - {name: nats-ws, port: 4223, targetPort: nats-ws}
+    - {name: postgres, port: 5432, targetPort: postgres}
+    - {name: postgres-ro, port: 5433, targetPort: postgres-ro}
+    - {name: zookeeper, port: 2181, targetPort: zookeeper}
 ---
 # For the nodes, which discover each other before they are ready, and for clients that want a particular one.
 apiVersion: v1

@@ -49,6 +49,11 @@ spec:
             - {name: dns-tcp, containerPort: 8600}
             - {name: dns, containerPort: 8600, protocol: UDP}
             - {name: webhook, containerPort: 8700}
+            - {name: nats, containerPort: 4222}
+            - {name: nats-ws, containerPort: 4223}
+            - {name: postgres, containerPort: 5432}
+            - {name: postgres-ro, containerPort: 5433}
+            - {name: zookeeper, containerPort: 2181}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

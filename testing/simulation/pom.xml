@@ -34,6 +34,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-postgres</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-spaces</artifactId>
     </dependency>
     <!-- The scenarios are in the test sources of their modules. -->

@@ -10,6 +10,8 @@ case " $* " in
   " edge run "*) settings=edge ;;
   # Small and quick to start, rather than fast under load.
   " dev "*) settings=node options="-XX:+UseSerialGC -Xms64m -Xmx512m -XX:TieredStopAtLevel=1" ;;
+  # Only the optimizing compiler uses the processor's AES and SHA instructions.
+  " backup verify "* | " backup restore "*) options=-XX:TieredStopAtLevel=4 ;;
   " aot-train "* | *" --foreground "*) settings=node ;;
 esac
 [ $settings = tool ] || options="$options ${MERIDIAN_JAVA_OPTIONS-}"

@@ -1,8 +1,6 @@
 package meridian.cli;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Disk;
+import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
@@ -25,7 +24,6 @@ import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,7 +36,11 @@ import picocli.CommandLine.Option;
 final class AotTrainCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int PORT_TRIES_MAX = 20;
-    private static final int PORTS_END = 65_000;
+
+    /** Below the ephemeral ports, which an outgoing connection may take while the nodes restart. */
+    private static final int FIRST_PORT = 4_000;
+
+    private static final int PORTS = 4_000;
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
@@ -64,7 +66,11 @@ final class AotTrainCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         if (cluster != null) {
-            COMMANDS.forEach(line -> execute(line + " --data=" + cluster));
+            for (String line : COMMANDS) {
+                if (execute(line + " --data=" + cluster) != ExitCode.OK) {
+                    throw new Failure("The training run's '" + line + "' failed.");
+                }
+            }
         } else if (!endpoints.isEmpty()) {
             TrainingLoad.send(endpoints.stream().map(Address::parse).toList());
         } else {
@@ -90,6 +96,7 @@ final class AotTrainCommand implements Callable<Integer> {
             });
             // Most starts find an existing log and store.
             // The status comes last, because a process loses its fcntl locks on files that it opens again.
+            // Its exit code is ignored: an election or a component's taken port does not affect the cache.
             run(cluster.nodes(), () -> execute("status --data=" + folder));
         } finally {
             disk.delete(folder);
@@ -124,25 +131,19 @@ final class AotTrainCommand implements Callable<Integer> {
         process.run();
     }
 
-    private LocalCluster cluster(Path folder) throws IOException {
+    private LocalCluster cluster(Path folder) {
         for (int i = 0; i < PORT_TRIES_MAX; i++) {
-            int base = freePort();
+            int base = FIRST_PORT + Machine.randomness().nextInt(PORTS);
             List<NodeFile.Place> places = new ArrayList<>();
-            for (int node = 0; node < NODES && base < PORTS_END; node++) {
+            for (int node = 0; node < NODES; node++) {
                 places.add(new NodeFile.Place("n" + (node + 1), "local", base + node * ClusterPlan.PORT_STEP));
             }
             LocalCluster cluster = LocalCluster.create(folder, "", places, installation.components(), disk);
-            if (!cluster.isEmpty() && NodeLauncher.portsInUse(cluster.nodes()).isEmpty()) {
+            if (NodeLauncher.portsInUse(cluster.nodes()).isEmpty()) {
                 return cluster;
             }
         }
         throw new Failure("Found no free ports for the training run.");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static void awaitHealthy(List<LocalNode> nodes, Thread first) throws InterruptedException {
@@ -154,12 +155,9 @@ final class AotTrainCommand implements Callable<Integer> {
         }
     }
 
-    private void execute(String line) {
+    private int execute(String line) {
         String[] arguments = line.split(" ");
-        CommandLine command = Cli.commandLine(installation, screen, System.in, disk, arguments);
-        if (command.execute(arguments) != ExitCode.OK) {
-            throw new Failure("The training run's '" + line + "' failed.");
-        }
+        return Cli.commandLine(installation, screen, System.in, disk, arguments).execute(arguments);
     }
 
     private static void spawn(List<String> command) throws IOException, InterruptedException {

@@ -95,7 +95,7 @@ final class Commands implements CommandContext {
         return new EnumMap<>(Map.of(
                 HelpTopic.CLUSTER,
                 List.of(
-                        CommandEntry.of("up", () -> new UpCommand(installation, screen, disk)),
+                        CommandEntry.of("up", () -> new UpCommand(installation, screen, disk, this::remote)),
                         CommandEntry.of("dev", () -> DevCommand.create(components, environment, screen, disk)),
                         CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
                         CommandEntry.of("status", () -> {
@@ -114,6 +114,7 @@ final class Commands implements CommandContext {
                         CommandEntry.group("role", "Manages roles and their permissions.", this::roles),
                         CommandEntry.group("token", "Manages API tokens.", this::tokens),
                         CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
+                        CommandEntry.group("encryption", "Manages the keys for encryption at rest.", this::encryption),
                         CommandEntry.of("audit", () -> new AuditCommand(installation, screen, disk))),
                 HelpTopic.MAINTENANCE,
                 List.of(
@@ -210,6 +211,12 @@ final class Commands implements CommandContext {
                 CommandEntry.of("init", () -> new CertCommand.Init(installation, screen, disk)),
                 CommandEntry.of("node", () -> new CertCommand.Node(installation, screen, disk)),
                 CommandEntry.of("client", () -> new CertCommand.Client(installation, screen, disk)));
+    }
+
+    private List<CommandEntry> encryption() {
+        return List.of(
+                CommandEntry.of("init", () -> new EncryptionCommand.Init(components, screen, disk)),
+                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate(components, screen, disk)));
     }
 
     private Contexts contexts() {

@@ -10,18 +10,17 @@ import meridian.node.NodeConfig;
 import meridian.server.config.InvalidConfigException;
 
 /** A validated configuration file supplied by the operator. */
-public record ConfigFile(Path path, String yaml) {
+public record ConfigFile(Path path, String yaml, NodeConfig config) {
     public static ConfigFile read(Path path, List<Component<?>> components, Disk disk) {
         if (!disk.exists(path)) {
             throw new Failure("There is no configuration file " + path + ".");
         }
         String yaml = new String(disk.read(path), StandardCharsets.UTF_8);
         try {
-            NodeConfig.read(yaml, path.resolveSibling(""), components);
+            return new ConfigFile(path, yaml, NodeConfig.read(yaml, path.resolveSibling(""), components));
         } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(path, e));
         }
-        return new ConfigFile(path, yaml);
     }
 
     /** Whether it describes one specific node. */

@@ -3,6 +3,8 @@ package meridian.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
@@ -12,6 +14,7 @@ import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
+import meridian.component.ComponentStatus;
 import meridian.component.Problem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +40,7 @@ final class DoctorCommand implements Callable<Integer> {
     private OutputFormat output = OutputFormat.text;
 
     private final Screen screen;
+    private final Set<String> notes = new TreeSet<>();
 
     DoctorCommand(Remote remote, Screen screen) {
         this.remote = remote;
@@ -48,6 +52,7 @@ final class DoctorCommand implements Callable<Integer> {
         List<Problem> problems = examine();
         if (output == OutputFormat.json) {
             screen.json(Json.object()
+                    .putPOJO("notes", notes)
                     .set(
                             "problems",
                             Json.array()
@@ -61,6 +66,9 @@ final class DoctorCommand implements Callable<Integer> {
             for (int i = 0; i < problems.size(); i++) {
                 show(i + 1, problems.get(i));
             }
+        }
+        if (output == OutputFormat.text) {
+            notes.forEach(screen::print);
         }
         return problems.stream().anyMatch(DoctorCommand::isCritical) ? ExitCode.FAILED : ExitCode.OK;
     }
@@ -88,6 +96,11 @@ final class DoctorCommand implements Callable<Integer> {
                 .valueStream()
                 .filter(node -> node.has("members"))
                 .toList();
+        up.stream()
+                .flatMap(node -> ComponentStatus.allOf(node).values().stream())
+                .map(status -> status.details().path("note").asText())
+                .filter(note -> !note.isEmpty())
+                .forEach(notes::add);
         return Stream.of(
                         cluster.path("problems").valueStream().map(Problem::parse),
                         up.stream().flatMap(DoctorCommand::ports),

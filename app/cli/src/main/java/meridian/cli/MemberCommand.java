@@ -2,23 +2,17 @@ package meridian.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.Member;
-import io.etcd.jetcd.api.MemberAddRequest;
-import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
-import io.etcd.jetcd.api.MemberRemoveRequest;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.locks.LockSupport;
-import meridian.command.ClusterConnection;
+import meridian.cli.local.MemberChanges;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
-import meridian.node.MemberDrain;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -26,7 +20,6 @@ import picocli.CommandLine.Parameters;
 
 /** Cluster membership commands. */
 final class MemberCommand {
-    private static final Duration DRAIN_POLL = Duration.ofMillis(500);
 
     private MemberCommand() {}
 
@@ -50,7 +43,7 @@ final class MemberCommand {
 
         @Override
         public Integer call() {
-            List<Member> members = remote.with(MemberCommand::all);
+            List<Member> members = remote.with(session -> new MemberChanges(session, screen).list());
             switch (output) {
                 case json ->
                     screen.json(Json.object()
@@ -111,11 +104,7 @@ final class MemberCommand {
         @Override
         public Integer call() {
             return remote.with(session -> {
-                session.members()
-                        .memberAdd(MemberAddRequest.newBuilder()
-                                .addPeerURLs("http://" + peer)
-                                .setIsLearner(learner)
-                                .build());
+                new MemberChanges(session, screen).add(peer, learner);
                 screen.print("Added " + peer + ". Start the node now.");
                 return ExitCode.OK;
             });
@@ -154,39 +143,11 @@ final class MemberCommand {
             this.screen = screen;
         }
 
-        private void drain(ClusterConnection session) {
-            List<String> shown = List.of();
-            while (true) {
-                List<String> pending = session.run(
-                                MemberDrain.OPERATION, Json.object().put("node", node))
-                        .path("pending")
-                        .valueStream()
-                        .map(JsonNode::asText)
-                        .toList();
-                if (pending.isEmpty()) {
-                    return;
-                }
-                if (!pending.equals(shown)) {
-                    screen.remark("Draining " + node + ": " + String.join("; ", pending));
-                    shown = pending;
-                }
-                LockSupport.parkNanos(DRAIN_POLL.toNanos());
-                if (Thread.currentThread().isInterrupted()) {
-                    throw new Failure("Interrupted; " + node + " is still a member.");
-                }
-            }
-        }
-
         @Override
         public Integer call() {
             return remote.with(session -> {
-                Member member = find(session, node);
-                long id = member.getID();
-                if (!now && !member.getName().isEmpty()) {
-                    drain(session);
-                }
-                session.members()
-                        .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
+                MemberChanges members = new MemberChanges(session, screen);
+                members.remove(find(members.list(), node), !now);
                 screen.print("Removed " + node + ".");
                 return ExitCode.OK;
             });
@@ -214,7 +175,7 @@ final class MemberCommand {
         @Override
         public Integer call() {
             return remote.with(session -> {
-                long id = find(session, node).getID();
+                long id = find(new MemberChanges(session, screen).list(), node).getID();
                 session.members()
                         .memberPromote(
                                 MemberPromoteRequest.newBuilder().setID(id).build());
@@ -224,14 +185,7 @@ final class MemberCommand {
         }
     }
 
-    private static List<Member> all(ClusterConnection session) {
-        return session.members()
-                .memberList(MemberListRequest.getDefaultInstance())
-                .getMembersList();
-    }
-
-    private static Member find(ClusterConnection session, String node) {
-        List<Member> members = all(session);
+    private static Member find(List<Member> members, String node) {
         return members.stream()
                 .filter(member -> member.getName().equals(node)
                         || (member.getName().isEmpty()

@@ -2,6 +2,8 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import meridian.base.Disk;
 import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.ClusterPlan;
@@ -54,12 +56,23 @@ final class RestoreOptions implements RestoreTarget {
     }
 
     @Override
-    public void restore(Path archive, List<Path> spaces) {
+    public Optional<Keys> keys() {
+        return cluster.config()
+                .flatMap(file -> ConfigFile.read(file, installation.components(), disk)
+                        .config()
+                        .encryption())
+                .map(section -> new Keys(
+                        section.masterKeys().file(), section.masterKeys().command(), section.keyring()));
+    }
+
+    @Override
+    public void restore(Path archive, List<Path> spaces, Map<String, byte[]> files) {
         new SnapshotFile(disk, archive).check();
         LocalCluster created = create();
         List<NodeConfig> nodes = created.nodes().stream().map(LocalNode::config).toList();
         try (ProgressBar progress = screen.progressBar(OutputFormat.text)) {
-            new Restoration(disk, archive, spaces).into(nodes, restored -> progress.show(restored, nodes.size()));
+            new Restoration(disk, archive, spaces, files)
+                    .into(nodes, restored -> progress.show(restored, nodes.size()));
         } catch (RuntimeException e) {
             created.deleteFiles();
             throw e;

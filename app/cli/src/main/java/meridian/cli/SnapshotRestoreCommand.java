@@ -2,6 +2,7 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import meridian.base.Disk;
 import meridian.command.ExitCode;
@@ -45,7 +46,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
         if (!disk.exists(archive)) {
             throw new Failure("There is no file " + archive + ".");
         }
-        target.restore(archive, List.of());
+        target.restore(archive, List.of(), Map.of());
         return ExitCode.OK;
     }
 }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
             "",
             "A comparison is about the value, version, create or mod revision of a key: value(KEY) = TEXT, with",
             "=, !=, < or >. A step is: put KEY VALUE, get KEY, del KEY or send TOPIC [KEY] VALUE.",
-            "Quote arguments that contain spaces.",
+            "Quote arguments that contain spaces. In a sharded space, meridian/space/NAME/KEY is a key of another space.",
             "",
             "Examples:",
             "  meridian kv txn --if 'version(lock) = 0' --then 'put lock mine' --else 'get lock'",

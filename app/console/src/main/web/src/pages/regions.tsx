@@ -9,6 +9,7 @@ import { bytes, count, duration, exactly, several, when } from "../text";
 import { type Effect, type Region, regionsOf, without } from "../topology";
 import { RegionMap } from "./map";
 import { RoundTrips } from "./roundtrips";
+import { Shards } from "./shards";
 import { PaxosSpace, type Space, Spaces } from "./spaces";
 
 const REFRESH = 3000;
@@ -28,6 +29,7 @@ export function Regions() {
         <RegionMap whole={whole} regions={regions} />
         {spaces.length > 1 && <Spaces spaces={spaces} />}
         {spaces.map((space) => space.kind === "paxos" && <PaxosSpace key={space.name} space={space} />)}
+        {spaces.map((space) => space.shards.length > 0 && <Shards key={space.name} name={space.name} shards={space.shards} />)}
         <RoundTrips whole={whole} regions={regions} />
         <FailureEffects whole={whole} units={units} what={what} />
         <Nodes whole={whole} />

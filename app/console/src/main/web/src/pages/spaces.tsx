@@ -1,6 +1,7 @@
 import { Command, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { count } from "../text";
+import type { Shard } from "./shards";
 
 interface Replica {
   node: string;
@@ -18,6 +19,7 @@ export interface Space {
   epoch: number;
   joint: boolean;
   replicas: Replica[];
+  shards: Shard[];
   name: string;
   home: string;
   survive: string;
@@ -33,6 +35,11 @@ export interface Space {
 
 const NO_LEADER = { raft: "none", paxos: "leaderless" };
 
+function leader(space: Space): string {
+  if (!space.leader) return NO_LEADER[space.kind];
+  return space.shards.length > 1 ? "one for each shard" : `${space.leader} in ${space.leaderRegion}`;
+}
+
 const COLUMNS: Column<Space>[] = [
   {
     title: "Space",
@@ -46,7 +53,7 @@ const COLUMNS: Column<Space>[] = [
   },
   { title: "Home", class: "mid", cell: (space) => space.home },
   { title: "Survival goal", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
-  { title: "Leader", cell: (space) => (space.leader ? `${space.leader} in ${space.leaderRegion}` : NO_LEADER[space.kind]) },
+  { title: "Leader", cell: leader },
   { title: "Voters", class: "mid", cell: (space) => space.voters + (space.move && `; ${space.move}`) },
   {
     title: "Tolerates loss of",

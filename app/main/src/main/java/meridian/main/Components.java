@@ -1,6 +1,7 @@
 package meridian.main;
 
 import java.util.List;
+import meridian.autoscale.AutoscaleComponent;
 import meridian.backup.BackupComponent;
 import meridian.cache.CacheComponent;
 import meridian.component.Component;
@@ -11,10 +12,13 @@ import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
 import meridian.flow.FlowComponent;
 import meridian.kafka.KafkaComponent;
+import meridian.messaging.MessagingComponent;
+import meridian.postgres.PostgresComponent;
 import meridian.query.QueryComponent;
 import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
 import meridian.time.TimeComponent;
+import meridian.zookeeper.ZooKeeperComponent;
 
 /**
  * All components, in the order in which a node starts them. It stops them in the reverse order.
@@ -32,7 +36,11 @@ public final class Components {
             new RegistryComponent(),
             new FlowComponent(),
             new QueryComponent(),
+            new MessagingComponent(),
+            new PostgresComponent(),
+            new ZooKeeperComponent(),
             new GatewayComponent(),
+            new AutoscaleComponent(),
             new BackupComponent(),
             new ConsoleComponent());
 

@@ -59,6 +59,16 @@ final class ArchitectureRules {
             Map.entry(
                     "registry",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry("autoscale", List.of("base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "messaging",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "postgres",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "zookeeper",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry("pipeline", List.of("base", "server")),
             Map.entry("analysis", List.of("server", "pipeline")),
             Map.entry(
@@ -95,6 +105,7 @@ final class ArchitectureRules {
                     List.of(
                             "base",
                             "server",
+                            "access",
                             "net",
                             "raft",
                             "store",
@@ -194,6 +205,10 @@ final class ArchitectureRules {
                             "registry",
                             "flow",
                             "query",
+                            "messaging",
+                            "postgres",
+                            "zookeeper",
+                            "autoscale",
                             "backup",
                             "etcd",
                             "console")),
@@ -224,6 +239,9 @@ final class ArchitectureRules {
     static final ArchRule ONLY_LOG_KNOWS_KAFKA = onlyIn("meridian.kafka", "org.apache.kafka..");
 
     static final ArchRule ONLY_ONE_MODULE_KNOWS_OPENTELEMETRY = onlyIn("meridian.server.trace", "io.opentelemetry..");
+
+    static final ArchRule ONLY_ITS_PROCESS_KNOWS_ZOOKEEPER =
+            onlyIn("meridian.zookeeper.process", "org.apache.zookeeper..");
 
     static final ArchRule ONLY_CACHE_KNOWS_LUA = onlyIn("meridian.cache", "org.luaj..");
 
@@ -317,6 +335,8 @@ final class ArchitectureRules {
                             .or(simpleName("CommandRunner"))
                             .or(simpleName("TransactionRunner"))
                             .or(simpleName("WriteOverlay"))
+                            .or(simpleName("ShardRunner"))
+                            .or(simpleName("ShardOverlay"))
                             .or(simpleName("AccessOverlay"))
                             .or(simpleName("Authorizer"))
                             .or(simpleName("StoreAuthorizer"))

@@ -116,6 +116,8 @@ class ConsolePagesTest {
         showsAFailingCheck();
         open("flow");
         browser.awaitText("No pipelines yet");
+        open("autoscale");
+        browser.awaitText("No targets yet");
         uploadsAFile();
         assertThat(browser.complaints()).isEmpty();
 
@@ -248,7 +250,7 @@ class ConsolePagesTest {
         command("service", "register", "web", "--port=1", "--tcp", "--region=us");
         open("registry?service=web");
         browser.awaitText("TCP connect 127.0.0.1:1: connection refused");
-        browser.awaitText("19 of 20 instances are healthy");
+        browser.awaitText("28 of 29 instances are healthy");
         keep("registry");
         command("service", "deregister", "web", "--all");
     }

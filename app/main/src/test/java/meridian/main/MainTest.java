@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.cli.local.ClusterPlan;
@@ -231,8 +232,8 @@ class MainTest {
         LocalCluster.create(home.resolve("data"), "", List.of(place), Components.ALL, disk);
 
         // A node counts as running while its data folder is locked.
-        try (DataFolder _ =
-                DataFolder.open(home.resolve("data/n1"), "test", new NodeId("n1"), disk, Machine.randomness())) {
+        try (DataFolder _ = DataFolder.open(
+                home.resolve("data/n1"), "test", new NodeId("n1"), Encryption.NONE, disk, Machine.randomness())) {
             assertThat(execute("up")).isEqualTo(ExitCode.FAILED);
             assertThat(terminal.err()).contains("n1: does not respond");
         }

@@ -14,6 +14,8 @@ import java.util.OptionalInt;
 import meridian.access.AccessConfig;
 import meridian.access.AccessKey;
 import meridian.access.AuditConfig;
+import meridian.autoscale.AutoscaleConfig;
+import meridian.autoscale.process.ProcessConfig;
 import meridian.backup.BackupConfig;
 import meridian.base.Address;
 import meridian.base.Limit;
@@ -35,11 +37,13 @@ import meridian.etcd.http.HttpLimits;
 import meridian.files.FilesConfig;
 import meridian.flow.FlowConfig;
 import meridian.kafka.KafkaComponentConfig;
+import meridian.messaging.route.MessagingConfig;
 import meridian.net.LinkLimits;
 import meridian.node.ConfiguredComponent;
 import meridian.node.ConfiguredMember;
 import meridian.node.LogLevel;
 import meridian.node.NodeConfig;
+import meridian.postgres.catalog.PostgresConfig;
 import meridian.query.QueryConfig;
 import meridian.raft.RaftConfig;
 import meridian.registry.RegistryConfig;
@@ -47,6 +51,7 @@ import meridian.registry.check.CheckConfig;
 import meridian.registry.dns.DnsConfig;
 import meridian.registry.http.HttpConfig;
 import meridian.s3.StorageLocation;
+import meridian.server.HttpEndpoint;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.ConfigFile;
@@ -58,6 +63,7 @@ import meridian.store.rocks.StorageConfig;
 import meridian.time.TimeComponent;
 import meridian.time.TimeConfig;
 import meridian.time.ptp.PtpSettings;
+import meridian.zookeeper.ZooKeeperConfig;
 import org.junit.jupiter.api.Test;
 
 class NodeConfigTest {
@@ -77,7 +83,8 @@ class NodeConfigTest {
                         0,
                         2L << 30,
                         false));
-        assertThat(config.cluster()).isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Duration.ofSeconds(10)));
+        assertThat(config.cluster())
+                .isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Optional.empty(), Duration.ofSeconds(10)));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
         assertThat(config.client()).isEqualTo(plain("127.0.0.1:2379"));
         assertThat(config.metrics()).isEqualTo(plain("127.0.0.1:2381"));
@@ -92,6 +99,7 @@ class NodeConfigTest {
                 cluster:
                   name: orders
                   dead-after: 17s
+                  self: {id: n2, peer: "10.0.0.2:2380", client: "https://10.0.0.2:2379", metrics: "https://10.0.0.2:2381"}
                   members:
                     - {id: n2, peer: "10.0.0.2:2380", client: "https://10.0.0.2:2379", metrics: "https://10.0.0.2:2381"}
                     - {id: n3, peer: "10.0.0.3:2380", client: "https://10.0.0.3:2379", metrics: "https://10.0.0.3:2381"}
@@ -200,6 +208,7 @@ class NodeConfigTest {
                   startup: always
                   enabled: true
                   public-group-names: true
+                  rebalance-rate: 7MiB
                   tiered-storage: {url: "https://s3.example.org/old", region: eu, credentials: o, authorities: p.pem}
                   process: own
                   memory: 3GiB
@@ -274,6 +283,22 @@ class NodeConfigTest {
                   public-names: true
                   clusters: {big: {address: "flink:8081", settings: {a: b}}}
                 query: {workers-max: 66, memory: 8MiB, timeout: 3h, idle-timeout: 4h, cache-size: 9MiB, scratch-size: 11MiB}
+                messaging:
+                  {startup: always, enabled: true, listen: "10.0.0.2:4222", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                   advertised-host: nats.test, websocket-origins: ["https://shop.test"], udp: {clients: [10.0.0.0/8]}, memory: 1MiB,
+                   connections-max: 2, subscriptions-max: 3, payload-max: 4KiB, pending-max: 5KiB,
+                   write-deadline: 6s, ping-interval: 7s, lame-duck: 8s}
+                postgres:
+                  {startup: never, enabled: true, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                   binaries: [/opt/pg], user: pg, databases-max: 1, connections-max: 2, lag-max: 3s, failover-timeout: 4s,
+                   failback-after: 5s, replace-after: 6s}
+                zookeeper:
+                  {startup: always, enabled: true, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                   memory: 1MiB, connections-max: 2, replace-after: 3s}
+                autoscale:
+                  targets-max: 7
+                  process: {enabled: true, instances-max: 8, first-port: 2000, last-port: 3000, user: apps, log-max: 1MiB}
+                  endpoints: {cloud: {url: "https://cloud.test", token-file: t, authorities: u.pem}}
                 net:
                   message-bytes-max: 41MiB
                   queued-bytes-max: 42MiB
@@ -288,9 +313,9 @@ class NodeConfigTest {
                   silence-max: 5s
                   event-loops: 2
                 links: {shaping-allowed: true}
-                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h}
+                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB}
                 tracing: {endpoint: "http://10.0.0.7:4318", sample-ratio: 0.5}
-                backup: {to: {url: /mnt/backups}, every: 1h, keep: 3}
+                backup: {to: {url: /mnt/backups}, every: 1h, keep: 3, full-every: 168h, rate: 1MiB}
                 console: {enabled: false, history-step: 20s, places: {lab: "52.5, -13.4"}}
                 log: {level: debug, file-max: 1MiB, files-kept: 2}
                 """;
@@ -307,7 +332,11 @@ class NodeConfigTest {
                                 3,
                                 5L << 30,
                                 true),
-                        new NodeConfig.Cluster("orders", List.of(member(2), member(3)), Duration.ofSeconds(17)),
+                        new NodeConfig.Cluster(
+                                "orders",
+                                List.of(member(2), member(3)),
+                                Optional.of(member(2)),
+                                Duration.ofSeconds(17)),
                         new NodeConfig.Peer(
                                 new PortConfig(Address.parse("10.0.0.2:2380"), tls("a.pem", "b.pem", "/c.pem")),
                                 Optional.of(FOLDER.resolve("s.txt")),
@@ -378,7 +407,9 @@ class NodeConfigTest {
                                         Duration.ofMillis(100),
                                         5,
                                         Duration.ofSeconds(9),
-                                        Duration.ofHours(5)),
+                                        Duration.ofHours(5),
+                                        9,
+                                        7 << 20),
                                 new EtcdConfig(
                                         new PortConfig(Address.parse("10.0.0.2:2379"), tls("d.pem", "e.pem", "f.pem")),
                                         true,
@@ -403,6 +434,7 @@ class NodeConfigTest {
                                                 Optional.of(FOLDER.resolve("o")),
                                                 Optional.of(FOLDER.resolve("p.pem")))),
                                         true,
+                                        7 << 20,
                                         Map.of("num.io.threads", "8")),
                                 new CacheConfig(
                                         Startup.NEVER,
@@ -447,12 +479,54 @@ class NodeConfigTest {
                                         Map.of("big", Map.of("rest.address", "flink", "rest.port", "8081", "a", "b"))),
                                 new QueryConfig(
                                         66, 8 << 20, Duration.ofHours(3), Duration.ofHours(4), 9 << 20, 11 << 20),
+                                new MessagingConfig(
+                                        Startup.ALWAYS,
+                                        new PortConfig(Address.parse("10.0.0.2:4222"), tls("g.pem", "h.pem", "i.pem")),
+                                        Optional.of("nats.test"),
+                                        List.of("https://shop.test"),
+                                        Optional.of(new MessagingConfig.Udp(List.of(Network.parse("10.0.0.0/8")))),
+                                        1 << 20,
+                                        2,
+                                        3,
+                                        4 << 10,
+                                        5 << 10,
+                                        Duration.ofSeconds(6),
+                                        Duration.ofSeconds(7),
+                                        Duration.ofSeconds(8)),
+                                new PostgresConfig(
+                                        false,
+                                        new PortConfig(Address.parse("10.0.0.2:5432"), tls("g.pem", "h.pem", "i.pem")),
+                                        List.of(Path.of("/opt/pg")),
+                                        "pg",
+                                        1,
+                                        2,
+                                        Duration.ofSeconds(3),
+                                        Duration.ofSeconds(4),
+                                        Duration.ofSeconds(5),
+                                        Duration.ofSeconds(6)),
+                                new ZooKeeperConfig(
+                                        Startup.ALWAYS,
+                                        new PortConfig(Address.parse("10.0.0.2:2181"), tls("g.pem", "h.pem", "i.pem")),
+                                        1 << 20,
+                                        2,
+                                        Duration.ofSeconds(3)),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
+                                new AutoscaleConfig(
+                                        7,
+                                        new ProcessConfig(true, 8, 2000, 3000, Optional.of("apps"), 1 << 20),
+                                        Map.of(
+                                                "cloud",
+                                                new HttpEndpoint(
+                                                        URI.create("https://cloud.test"),
+                                                        Optional.of(FOLDER.resolve("t")),
+                                                        Optional.of(FOLDER.resolve("u.pem"))))),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(
                                                 "/mnt/backups", "us-east-1", Optional.empty(), Optional.empty())),
                                         Duration.ofHours(1),
-                                        3),
+                                        3,
+                                        Duration.ofDays(7),
+                                        1 << 20),
                                 new ConsoleConfig(
                                         false,
                                         Duration.ofSeconds(20),
@@ -474,6 +548,7 @@ class NodeConfigTest {
                                         Duration.ofHours(1),
                                         8L << 30)),
                         new AccessConfig(Duration.ofMinutes(1), 51, 52, 53, 54, Duration.ofMinutes(2)),
+                        Optional.empty(),
                         new AuditConfig(true, 1 << 10, 55, 56),
                         new NodeConfig.Raft(
                                 new RaftConfig.Timeouts(

@@ -4,6 +4,7 @@ import io.netty.util.internal.logging.InternalLoggerFactory;
 import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import meridian.bench.autoscale.AutoscaleCommand;
 import meridian.bench.cache.CacheCommand;
 import meridian.bench.edge.CdnCommand;
 import meridian.bench.edge.EdgeCommand;
@@ -13,9 +14,13 @@ import meridian.bench.files.S3Command;
 import meridian.bench.flow.FlowCommand;
 import meridian.bench.kafka.LogCommand;
 import meridian.bench.lock.LocksCommand;
+import meridian.bench.lock.ZooKeeperCommand;
+import meridian.bench.messaging.MessagingCommand;
 import meridian.bench.query.QueryCommand;
 import meridian.bench.regions.RegionsCommand;
+import meridian.bench.regions.ShardsCommand;
 import meridian.bench.registry.RegistryCommand;
+import meridian.bench.sql.SqlCommand;
 import meridian.bench.time.BoundCommand;
 import meridian.bench.time.ClockCommand;
 import meridian.bench.time.TimeCommand;
@@ -33,6 +38,7 @@ import picocli.CommandLine.Model.OptionSpec;
             LogCommand.class,
             CacheCommand.class,
             RegionsCommand.class,
+            ShardsCommand.class,
             S3Command.class,
             TimeCommand.class,
             ClockCommand.class,
@@ -42,6 +48,10 @@ import picocli.CommandLine.Model.OptionSpec;
             RegistryCommand.class,
             FlowCommand.class,
             QueryCommand.class,
+            MessagingCommand.class,
+            SqlCommand.class,
+            ZooKeeperCommand.class,
+            AutoscaleCommand.class,
             LoadCommand.class
         })
 public final class Main {

@@ -55,6 +55,14 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
         return "a write succeeded after " + Outage.measure(among).toMillis() + " ms";
     }
 
+    /** As above, and then waits for the workloads' own failovers. These nodes must reach each other. */
+    public String awaitFailover(List<NodeProcess> majority) {
+        String outage = awaitWrite(majority);
+        workloads.forEach(
+                workload -> workload.awaitFailover(majority.getFirst().place().endpoint()));
+        return outage;
+    }
+
     /** Starts reads that are in flight to a node when a fault hits it. */
     public List<Thread> race(NodeProcess node, String why) {
         return workloads.stream()

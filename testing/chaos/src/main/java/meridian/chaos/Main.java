@@ -14,6 +14,7 @@ import meridian.chaos.fault.FaultMenu;
 import meridian.chaos.fault.Faults;
 import meridian.chaos.host.Mechanisms;
 import meridian.chaos.load.WorkloadKind;
+import meridian.chaos.load.autoscale.AutoscaleWorkload;
 import meridian.testkit.RunLog;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -127,7 +128,8 @@ public final class Main implements Callable<Integer> {
                 ? WorkloadKind.usual()
                 : workloads.stream().map(WorkloadKind::parse).toList();
         FaultMenu menu = menu();
-        Experiment experiment = new Experiment("chaos", chosen, nodes, NodeFile.SMALL, menu.needs(), replay(chosen));
+        String settings = NodeFile.SMALL + (kinds.contains(WorkloadKind.AUTOSCALE) ? AutoscaleWorkload.settings() : "");
+        Experiment experiment = new Experiment("chaos", chosen, nodes, settings, menu.needs(), replay(chosen));
         Schedule schedule = Schedule.drawn(menu.chosen(), Duration.ofMinutes(minutes));
         ChaosRun run = new ChaosRun(experiment, kinds, menu, schedule, reportFolder(chosen), System.out::println);
         try {

@@ -12,6 +12,8 @@ import meridian.chaos.load.WorkloadKind;
 import meridian.component.Component;
 import meridian.component.PortSpec;
 import meridian.main.Components;
+import meridian.postgres.catalog.PostgresConfig;
+import meridian.zookeeper.ZooKeeperConfig;
 
 /** The configuration files of a cluster's nodes. */
 final class NodeFile {
@@ -92,7 +94,9 @@ final class NodeFile {
     private static void secure(ObjectNode tls, Path folder, NodeLayout place, PortSpec port) {
         tls.put("certificate", folder.resolve(place.id() + ".crt").toString())
                 .put("key", folder.resolve(place.id() + ".key").toString());
-        if (port.clientCertificates()) {
+        // Without access control only a certificate admits their clients on another machine.
+        if (port.clientCertificates()
+                || List.of(PostgresConfig.PORTS, ZooKeeperConfig.PORTS).contains(port)) {
             tls.put("authorities", folder.resolve("clients-authority.crt").toString());
         }
     }

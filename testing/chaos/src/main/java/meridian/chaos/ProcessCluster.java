@@ -161,7 +161,7 @@ public final class ProcessCluster implements AutoCloseable {
         nodes().forEach(this::awaitReady);
     }
 
-    private void awaitResponse(NodeProcess node) {
+    public void awaitResponse(NodeProcess node) {
         Await.until(node.id() + " responds on its metrics port", READY_MAX, () -> {
             node.requireNoCrash();
             return standing(node).isPresent();

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.coordination.CoordinationScenarios;
 import meridian.detection.DetectionScenarios;
+import meridian.failover.FailoverScenarios;
 import meridian.paxos.PaxosScenarios;
 import meridian.spaces.SpacesScenarios;
 import meridian.store.simulation.StoreScenarios;
@@ -51,7 +52,9 @@ public final class Main implements Callable<Integer> {
             CoordinationScenarios.RECIPES,
             PaxosScenarios.PAXOS,
             SpacesScenarios.REGIONS,
-            DetectionScenarios.DETECTION);
+            SpacesScenarios.SHARDS,
+            DetectionScenarios.DETECTION,
+            FailoverScenarios.POSTGRES);
 
     static final List<Canary> CANARIES = Stream.of(
                     StoreScenarios.storeCanaries(),
@@ -60,7 +63,9 @@ public final class Main implements Callable<Integer> {
                     CoordinationScenarios.recipeCanaries(),
                     PaxosScenarios.canaries(),
                     SpacesScenarios.canaries(),
-                    DetectionScenarios.canaries())
+                    SpacesScenarios.shardCanaries(),
+                    DetectionScenarios.canaries(),
+                    FailoverScenarios.canaries())
             .flatMap(List::stream)
             .toList();
 

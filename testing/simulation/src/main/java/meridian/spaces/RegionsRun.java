@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.cluster.Survival;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.spaces.RegionsWorld.Served;
 import meridian.spaces.SpacesScenarios.Mistake;
@@ -60,7 +61,7 @@ final class RegionsRun implements Scenario.Run {
     RegionsRun(long seed, Path folder, Mistake mistake) {
         this.simulation = new Simulation(seed);
         this.randomness = simulation.fork();
-        this.world = new RegionsWorld(simulation, folder);
+        this.world = new RegionsWorld(simulation, folder, log -> log);
         this.mistake = mistake;
     }
 

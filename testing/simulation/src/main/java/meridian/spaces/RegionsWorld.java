@@ -3,25 +3,31 @@ package meridian.spaces;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.access.AccessConfig;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.base.Outcome;
 import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
-import meridian.store.GroupControl;
+import meridian.raft.Replicator;
 import meridian.store.Store;
 import meridian.store.StoreConfig;
+import meridian.store.shard.GroupReport;
 import meridian.store.simulation.GroupStores;
 import meridian.testkit.Faults;
 import meridian.testkit.SeededRandomness;
@@ -29,17 +35,18 @@ import meridian.testkit.SimulatedGroup;
 import meridian.testkit.Simulation;
 
 /**
- * Simulated nodes in regions, each with the system group and the groups of the spaces in its catalogue. Stores,
- * catalogue, its changes and the placement are real. {@link #maintain} replaces {@link GroupHost}, which needs threads.
+ * Simulated nodes in regions, each with the system group and the groups of the spaces in its catalogue.
  */
 final class RegionsWorld implements AutoCloseable {
     static final List<String> REGIONS = List.of("eu", "us", "ap");
 
     private static final int NODES = 5;
-    private static final Duration REFRESH = Duration.ofMillis(250);
-    private static final SpacesConfig CONFIG =
-            new SpacesConfig(15, 16 << 20, REFRESH, 1, Duration.ofMinutes(10), Duration.ofMinutes(10));
-    private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(6);
+
+    final Set<NodeId> draining = new TreeSet<>();
+
+    /** Those that placement takes for lost, rightly or not. */
+    final Set<NodeId> lost = new TreeSet<>();
 
     private final Simulation simulation;
     private final SeededRandomness randomness;
@@ -50,11 +57,9 @@ final class RegionsWorld implements AutoCloseable {
     private final Map<Integer, GroupStores> groups = new TreeMap<>();
     private final List<Link> cut = new ArrayList<>();
 
-    /** The ids of the groups whose folder a node has deleted. This survives a crash. */
-    private final Map<NodeId, Set<Integer>> retired = new HashMap<>();
-
-    /** Each node's catalogue change in flight. */
-    private final Map<NodeId, CompletableFuture<?>> announcements = new HashMap<>();
+    private final Map<NodeId, SimulatedNode> running = new TreeMap<>();
+    private final Map<NodeId, SimulatedNode.Folders> folders = new TreeMap<>();
+    private final UnaryOperator<Replicator> mistake;
 
     private Faults faults = Faults.harsh();
 
@@ -63,15 +68,41 @@ final class RegionsWorld implements AutoCloseable {
     /** The group and store with which a node serves a space. */
     record Served(int group, Store store) {}
 
-    RegionsWorld(Simulation simulation, Path folder) {
+    /** @param mistake is injected into the groups of spaces */
+    RegionsWorld(Simulation simulation, Path folder, UnaryOperator<Replicator> mistake) {
+        this.mistake = mistake;
         this.simulation = simulation;
         this.randomness = simulation.fork();
         this.folder = folder;
-        this.first = group(0, members);
-        for (NodeId node : nodes()) {
+        this.first = group(0, members, StoreConfig.DEFAULT);
+        nodes().forEach(this::start);
+    }
+
+    private void start(NodeId node) {
+        if (!running.containsKey(node)) {
             first.open(node);
-            maintainRegularly(node);
+            RaftConfig raft = RaftConfig.of(folder, "simulated", members.get(nodes().indexOf(node)), members);
+            SystemGroup system = new SystemGroup(
+                    first.at(node).orElseThrow(),
+                    raft,
+                    StoreConfig.DEFAULT,
+                    AccessConfig.DEFAULT,
+                    () -> draining,
+                    () -> lost);
+            running.put(
+                    node,
+                    new SimulatedNode(
+                            this,
+                            simulation,
+                            system,
+                            new Site(node, region(node), "local"),
+                            first.group().clock(node),
+                            folders(node)));
         }
+    }
+
+    SimulatedNode.Folders folders(NodeId node) {
+        return folders.computeIfAbsent(node, _ -> new SimulatedNode.Folders(new TreeMap<>(), new TreeSet<>()));
     }
 
     private static Member member(int index) {
@@ -87,9 +118,18 @@ final class RegionsWorld implements AutoCloseable {
         return REGIONS.get(nodes().indexOf(node) % REGIONS.size());
     }
 
-    private GroupStores group(int number, List<Member> founders) {
+    GroupStores group(int number) {
+        return Objects.requireNonNull(groups.get(number));
+    }
+
+    GroupStores group(int number, List<Member> founders, StoreConfig config) {
         return groups.computeIfAbsent(number, _ -> {
-            GroupStores stores = new GroupStores(simulation, folder.resolve("group-" + number), founders);
+            GroupStores stores = new GroupStores(
+                    simulation,
+                    folder.resolve("group-" + number),
+                    founders,
+                    config,
+                    number == 0 ? log -> log : mistake);
             stores.group().faults(faults);
             cut.forEach(link -> stores.group().cut(link.from, link.to));
             return stores;
@@ -97,53 +137,97 @@ final class RegionsWorld implements AutoCloseable {
     }
 
     /** Empty while the node is down. */
-    Optional<CatalogueChanges> changes(NodeId node) {
-        RaftConfig raft = RaftConfig.of(folder, "simulated", members.get(nodes().indexOf(node)), members);
-        return first.at(node)
-                .map(control -> new CatalogueChanges(
-                        new SystemGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of, Set::of),
-                        CONFIG));
+    Optional<SimulatedNode> node(NodeId node) {
+        return Optional.ofNullable(running.get(node));
     }
 
-    /** The nodes that would respond to the node's census. */
+    Optional<CatalogueChanges> changes(NodeId node) {
+        return node(node).map(each -> each.context.changes());
+    }
+
+    boolean converse(NodeId one, NodeId other) {
+        return running.containsKey(other) && !cut.contains(new Link(one, other)) && !cut.contains(new Link(other, one));
+    }
+
+    /** The responses to the node's census. */
     Map<NodeId, NodeState> receivedBy(NodeId node) {
-        return nodes().stream()
-                .filter(other -> first.at(other).isPresent())
-                .filter(other -> !cut.contains(new Link(node, other)) && !cut.contains(new Link(other, node)))
-                .collect(Collectors.toMap(other -> other, _ -> new NodeState(Map.of(), Map.of(), 0)));
+        Map<NodeId, NodeState> states = new TreeMap<>();
+        running.forEach((id, other) -> {
+            if (converse(node, id)) {
+                Map<NodeId, Duration> trips = nodes().stream()
+                        .filter(peer -> converse(id, peer))
+                        .collect(Collectors.toMap(peer -> peer, _ -> Duration.ofMillis(1)));
+                Map<Integer, NodeState.Progress> progress = other.host.progress();
+                progress.replaceAll((_, each) -> new NodeState.Progress(
+                        each.incarnation(),
+                        each.applied(),
+                        each.proposer(),
+                        each.report().map(RegionsWorld::withoutSize)));
+                states.put(id, new NodeState(progress, trips, 0));
+            }
+        });
+        return states;
+    }
+
+    /** A real thread counts the size, so it would make runs differ. */
+    private static GroupReport withoutSize(GroupReport real) {
+        return new GroupReport(
+                real.node(),
+                real.leads(),
+                real.term(),
+                real.committed(),
+                real.members(),
+                real.revision(),
+                real.compacted(),
+                real.accessRevision(),
+                real.alarms(),
+                OptionalLong.of(0),
+                real.sealed(),
+                real.transactions(),
+                real.stalled(),
+                0);
+    }
+
+    /** A request over the simulated network. */
+    CompletableFuture<Outcome<byte[]>> call(
+            SimulatedNode from,
+            NodeId to,
+            Duration timeout,
+            Function<SimulatedNode, CompletableFuture<byte[]>> handler) {
+        CompletableFuture<Outcome<byte[]>> response = new CompletableFuture<>();
+        from.threads.later(
+                Collections.min(List.of(timeout, SILENCE_MAX)),
+                () -> response.complete(Outcome.unknown("no response")));
+        node(to).ifPresentOrElse(
+                        target -> send(
+                                from,
+                                target,
+                                () -> handler.apply(target)
+                                        .thenAccept(bytes ->
+                                                send(target, from, () -> response.complete(Outcome.applied(bytes))))),
+                        () -> from.threads
+                                .hub()
+                                .execute(() -> response.complete(
+                                        Outcome.notApplied(Outcome.Refusal.NO_LEADER, "connection refused"))));
+        return response;
+    }
+
+    private void send(SimulatedNode from, SimulatedNode to, Runnable delivery) {
+        if (!cut.contains(new Link(from.id(), to.id())) && !randomness.chance(faults.requestLost())) {
+            to.threads.later(randomness.between(Duration.ZERO, faults.delayMax()), delivery);
+        }
     }
 
     Optional<Served> served(NodeId node, String name) {
-        return changes(node)
-                .flatMap(changes -> changes.first().catalogue().space(name))
-                .flatMap(space -> Optional.ofNullable(groups.get(space.number()))
-                        .flatMap(stores -> stores.at(node))
-                        .map(control -> new Served(space.number(), control.store())));
-    }
-
-    private void maintainRegularly(NodeId node) {
-        simulation.after(randomness.between(REFRESH.dividedBy(2), REFRESH), () -> {
-            changes(node).ifPresent(changes -> maintain(node, changes));
-            maintainRegularly(node);
-        });
-    }
-
-    private void maintain(NodeId node, CatalogueChanges changes) {
-        Catalogue catalogue = changes.first().catalogue();
-        Set<Integer> gone = retired.computeIfAbsent(node, _ -> new HashSet<>());
-        for (int number = 1; number <= catalogue.lastNumber(); number++) {
-            if (catalogue.isDeleted(number) && gone.add(number) && groups.containsKey(number)) {
-                groups.get(number).close(node);
-            }
-        }
-        catalogue.spaces().stream()
-                .filter(space -> !gone.contains(space.number()))
-                .forEach(space -> group(space.number(), space.founders()).open(node));
-        Site site = new Site(node, region(node), "local");
-        if (announcements.getOrDefault(node, DONE).isDone()) {
-            announcements.put(node, catalogue.sites().contains(site) ? changes.release(gone) : changes.announce(site));
-        }
-        groups.values().forEach(stores -> stores.at(node).ifPresent(GroupControl::catchUp));
+        return node(node)
+                .flatMap(each -> each.context
+                        .first()
+                        .catalogue()
+                        .space(name)
+                        .flatMap(space -> each.host
+                                .stores
+                                .store(space.number())
+                                .map(store -> new Served(space.number(), store))));
     }
 
     /** Heals earlier faults, and injects one into a region in all groups at once. */
@@ -186,9 +270,9 @@ final class RegionsWorld implements AutoCloseable {
     }
 
     /** It restarts with a stale catalogue. */
-    private void crash(NodeId node) {
+    void crash(NodeId node) {
+        Optional.ofNullable(running.remove(node)).ifPresent(life -> life.threads.close());
         groups.values().forEach(stores -> stores.crash(node));
-        announcements.remove(node);
     }
 
     private void cut(List<NodeId> senders, List<NodeId> receivers) {
@@ -204,14 +288,20 @@ final class RegionsWorld implements AutoCloseable {
         cut.clear();
         for (NodeId node : nodes()) {
             simulated().forEach(group -> group.heal(node));
-            first.open(node);
+            start(node);
         }
         first.group().persist(randomness.pick(nodes()));
     }
 
-    void peace() {
-        faults = Faults.none();
+    void faults(Faults next) {
+        faults = next;
         simulated().forEach(group -> group.faults(faults));
+    }
+
+    void peace() {
+        faults(Faults.none());
+        draining.clear();
+        lost.clear();
         mend();
     }
 

@@ -79,7 +79,7 @@ record DevPlan(
             ObjectNode section = file.withObjectProperty(each.component.name());
             each.component
                     .ports()
-                    .forEach(port -> section.put("startup", "always")
+                    .forEach(port -> section.put("startup", each.protocol.isLazyInDev() ? "first-use" : "always")
                             .put(
                                     port.key(),
                                     each.auxiliary

@@ -97,7 +97,9 @@ final class Seeding implements Component<Boolean> {
         ComponentStatus status = ComponentStatus.allOf(
                         node.use(NodeReport.class).status())
                 .get(served.component().name());
-        if (status == null || SERVING.contains(status.state())) {
+        if (status == null
+                || SERVING.contains(status.state())
+                || (served.protocol().isLazyInDev() && status.state().isSettled())) {
             return Optional.empty();
         }
         String reason = served.protocol().name() + ": " + status.summary();

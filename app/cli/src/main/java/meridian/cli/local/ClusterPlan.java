@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import meridian.command.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -18,13 +19,13 @@ public final class ClusterPlan {
     /** A node has the first and the last ten of so many ports from its base port. */
     public static final int PORT_SPAN = 110;
 
-    private static final int NODES_DEFAULT = 3;
+    static final int NODES_DEFAULT = 3;
     static final int NODES_MAX = 9;
     static final int BASE_PORT_DEFAULT = 2379;
     private static final int BASE_PORT_MAX = 65_000;
     private static final String REGION_DEFAULT = "local";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes in a new cluster (default: 3).")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default for a new cluster: 3).")
     private @Nullable Integer nodes;
 
     @Option(
@@ -51,9 +52,6 @@ public final class ClusterPlan {
     public List<NodeFile.Place> places(boolean foreground) {
         int count = nodes().orElse(foreground ? 1 : NODES_DEFAULT);
         int base = Optional.ofNullable(basePort).orElse(BASE_PORT_DEFAULT);
-        if (count < 1 || count > NODES_MAX) {
-            throw new Failure("--nodes is " + count + ": use 1 to " + NODES_MAX + ".");
-        }
         if (base < 1 || base > BASE_PORT_MAX) {
             throw new Failure("--base-port is " + base + ": use 1 to " + BASE_PORT_MAX + ".");
         }
@@ -87,8 +85,31 @@ public final class ClusterPlan {
         return delays;
     }
 
-    private Optional<Integer> nodes() {
+    Optional<Integer> nodes() {
+        if (nodes != null && (nodes < 1 || nodes > NODES_MAX)) {
+            throw new Failure("--nodes is " + nodes + ": use 1 to " + NODES_MAX + ".");
+        }
         return Optional.ofNullable(nodes);
+    }
+
+    /** The place of one more node. Without {@code --regions}, the existing regions take turns. */
+    NodeFile.Place next(LocalCluster existing) {
+        List<NodeFile.Place> places =
+                existing.nodes().stream().map(NodeFile.Place::of).toList();
+        if (places.stream().anyMatch(place -> !place.delays().isEmpty())) {
+            throw new Failure(
+                    "A cluster with --round-trips cannot grow: the running nodes have no delay for a new one.");
+        }
+        int index = IntStream.iterate(0, i -> i + 1)
+                .filter(i -> places.stream().noneMatch(place -> place.id().equals("n" + (i + 1))))
+                .findFirst()
+                .orElseThrow();
+        List<String> known =
+                places.stream().map(NodeFile.Place::region).distinct().toList();
+        return new NodeFile.Place(
+                "n" + (index + 1),
+                regions == null ? known.get(index % known.size()) : region(index),
+                places.stream().mapToInt(NodeFile.Place::base).max().orElseThrow() + PORT_STEP);
     }
 
     private String region(int index) {
@@ -98,7 +119,7 @@ public final class ClusterPlan {
     /** Throws {@link Failure} if the existing cluster's topology differs from the requested one. */
     void refuseOtherThan(LocalCluster existing) {
         LocalNode first = existing.nodes().getFirst();
-        boolean sameCount = nodes == null || nodes == existing.nodes().size();
+        boolean sameCount = nodes == null || nodes == existing.nodes().size() || existing.isResizable();
         boolean samePort = basePort == null || basePort == first.client().port();
         boolean sameRegions =
                 regions == null || regions.contains(first.config().node().region());

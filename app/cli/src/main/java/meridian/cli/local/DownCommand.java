@@ -48,13 +48,13 @@ public final class DownCommand implements Callable<Integer> {
             return ExitCode.OK;
         }
         running.values().forEach(ProcessHandle::destroy);
-        running.forEach(this::awaitEnd);
+        running.forEach((node, process) -> awaitEnd(node, process, screen));
         List<String> stopped = running.keySet().stream().map(LocalNode::id).toList();
         screen.print("Stopped " + String.join(", ", stopped) + ". The data stays in " + local.folder() + ".");
         return ExitCode.OK;
     }
 
-    private void awaitEnd(LocalNode node, ProcessHandle process) {
+    static void awaitEnd(LocalNode node, ProcessHandle process, Screen screen) {
         Duration limit = node.config().node().stopTimeout().plus(GRACE);
         if (!hasEnded(process, limit)) {
             screen.remark(node.id() + " (process " + process.pid() + ") did not stop within " + limit.toSeconds()

@@ -10,6 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.base.Randomness;
@@ -103,6 +105,27 @@ public final class LocalCluster {
                 .findFirst()
                 .orElseThrow(() -> new Failure("There is no node '" + id + "' in " + folder + ", only "
                         + nodes.stream().map(LocalNode::id).toList() + "."));
+    }
+
+    /** Whether {@code up} has laid it out, and it is running. */
+    boolean isResizable() {
+        return filesAreOurs && !running().isEmpty();
+    }
+
+    /** Writes the file of one more node. The others' files stay: they list only the initial members. */
+    LocalNode add(NodeFile.Place place, Optional<Certificates> certificates) {
+        LocalNode first = nodes.getFirst();
+        List<Component<?>> components = first.config().componentTypes();
+        List<NodeFile.Place> places = Stream.concat(nodes.stream().map(NodeFile.Place::of), Stream.of(place))
+                .toList();
+        String settings = Bytes.wrap(disk.read(first.file())).toUtf8();
+        Path file = folder.resolve(place.id() + SUFFIX);
+        disk.replace(
+                file,
+                Bytes.utf8(NodeFile.write(settings, place, places, folder, certificates, components)
+                                .yaml())
+                        .array());
+        return load(file, components, disk);
     }
 
     /** Deletes a node's data and keeps its configuration. */

@@ -45,7 +45,7 @@ public final class NodeLauncher {
         awaitReady(started);
     }
 
-    private static void refusePortsInUse(List<LocalNode> nodes) {
+    static void refusePortsInUse(List<LocalNode> nodes) {
         List<String> problems = portsInUse(nodes);
         if (!problems.isEmpty()) {
             throw new Failure(String.join("\n", problems) + "\nOther ports for a new cluster: --base-port PORT");

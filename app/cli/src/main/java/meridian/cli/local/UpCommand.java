@@ -4,13 +4,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
+import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,9 +29,12 @@ import picocli.CommandLine.Option;
             "one after for metrics; each further node ten ports higher. Exits with 1 if a component has failed, for",
             "example because its port is taken.",
             "",
+            "With another --nodes a running cluster grows or shrinks. The last nodes are drained, removed and deleted.",
+            "",
             "Examples:",
             "  meridian up                        three nodes, client ports 2379, 2389 and 2399",
             "  meridian up --nodes 1              one node",
+            "  meridian up --nodes 5              five nodes, or grow the running cluster to five",
             "  meridian up --regions eu,us,ap     three nodes, one per region",
             "  meridian up --secure               three nodes that accept only TLS",
             "  meridian up --fresh                delete all data first",
@@ -65,11 +72,16 @@ public final class UpCommand implements Callable<Integer> {
             description = "Delete this node's data first; it resyncs from the other nodes.")
     private @Nullable String rejoin;
 
+    @Option(names = "--user", paramLabel = "NAME", description = "The user who resizes a cluster with access control.")
+    private @Nullable String user;
+
+    private final Supplier<Remote> remotes;
     private final Installation installation;
     private final Screen screen;
     private final Disk disk;
 
-    public UpCommand(Installation installation, Screen screen, Disk disk) {
+    public UpCommand(Installation installation, Screen screen, Disk disk, Supplier<Remote> remotes) {
+        this.remotes = remotes;
         this.installation = installation;
         this.screen = screen;
         this.disk = disk;
@@ -85,6 +97,11 @@ public final class UpCommand implements Callable<Integer> {
             plan.refuseOtherThan(found);
             refuseToSecure(found);
         }
+        int size = plan.nodes().orElse(found.nodes().size());
+        if (found.isResizable() && size != found.nodes().size()) {
+            show(resize(found, size));
+            return ExitCode.OK;
+        }
         if (!found.isEmpty() && found.stopped().isEmpty() && rejoin == null) {
             screen.print("The cluster in " + found.folder() + " is running already; nothing was changed.\n");
             show(found);
@@ -95,6 +112,41 @@ public final class UpCommand implements Callable<Integer> {
             forget(local, local.node(rejoin));
         }
         return foreground ? runHere(local) : start(local);
+    }
+
+    private LocalCluster resize(LocalCluster found, int size) {
+        if (foreground || rejoin != null || cluster.config().isPresent()) {
+            throw new Failure("A running cluster cannot be resized together with --foreground, --rejoin or --config.");
+        }
+        // Kafka and spaces would refuse only after the third node has been removed.
+        if (size < Math.min(ClusterPlan.NODES_DEFAULT, found.nodes().size())) {
+            throw new Failure(
+                    "A running cluster does not shrink below three nodes. To start over without its data: ./meridian down, then ./meridian up --fresh --nodes "
+                            + size);
+        }
+        if (!found.nodes().stream().limit(size).allMatch(LocalNode::isRunning)) {
+            throw new Failure("Start all nodes before you resize the cluster: ./meridian up");
+        }
+        String[] options = Stream.concat(
+                        Stream.of("--data=" + found.folder()),
+                        Stream.ofNullable(user).map("--user="::concat))
+                .toArray(String[]::new);
+        Resizer resizer = new Resizer(installation, screen, disk, CommandLine.populateCommand(remotes.get(), options));
+        LocalCluster current = found;
+        while (current.nodes().size() != size) {
+            if (current.nodes().size() > size) {
+                resizer.removeLast(current);
+            } else {
+                NodeFile.Place place = plan.next(current);
+                resizer.add(
+                        current,
+                        place,
+                        certificates(current.folder(), current, List.of(place)),
+                        heap == null ? List.of() : heapOptions(heap));
+            }
+            current = cluster.cluster(installation, disk);
+        }
+        return current;
     }
 
     private void refuseToSecure(LocalCluster found) {

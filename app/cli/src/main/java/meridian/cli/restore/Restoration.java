@@ -2,6 +2,7 @@ package meridian.cli.restore;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import meridian.base.Disk;
@@ -23,13 +24,15 @@ public final class Restoration {
     private final Disk disk;
     private final Path archive;
     private final List<Path> spaces;
+    private final Map<String, byte[]> files;
 
     public Restoration(Disk disk, Path archive) {
-        this(disk, archive, List.of());
+        this(disk, archive, List.of(), Map.of());
     }
 
-    /** @param spaces the other files of a backup */
-    public Restoration(Disk disk, Path archive, List<Path> spaces) {
+    /** See {@link meridian.command.RestoreTarget#restore}. */
+    public Restoration(Disk disk, Path archive, List<Path> spaces, Map<String, byte[]> files) {
+        this.files = files;
         this.spaces = spaces;
         this.disk = disk;
         this.archive = archive;
@@ -73,9 +76,14 @@ public final class Restoration {
 
     private void fill(NodeConfig node) {
         try (DataFolder data = DataFolder.claim(
-                        node.node().data(), node.cluster().name(), node.node().id(), disk, Machine.randomness());
+                        node.node().data(),
+                        node.cluster().name(),
+                        node.node().id(),
+                        node.unlock(disk),
+                        disk,
+                        Machine.randomness());
                 StoreMachine machine =
-                        StoreMachine.open(data.store(), node.store().storage(), disk)) {
+                        StoreMachine.open(data.store(), node.store().storage().with(data.encryption()), disk)) {
             new SnapshotFile(disk, archive).into(machine, marker(node).resolve(EXTRACTED));
             machine.reset(Stream.concat(
                             Stream.of(KeyRange.prefix(SystemKeys.key(Cluster.STATE + "/"))),
@@ -83,6 +91,10 @@ public final class Restoration {
                                     .flatMap(component -> component.stateNotRestored().stream()
                                             .flatMap(name -> SystemState.locations(component.name(), name))))
                     .toList());
+            files.forEach((name, content) -> {
+                disk.replace(node.node().data().resolve(name), content);
+                disk.hide(node.node().data().resolve(name));
+            });
             spaces.forEach(file -> SpaceBackup.place(file, node.node().data(), disk));
         }
     }

@@ -1,9 +1,11 @@
 package meridian.cli.restore;
 
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import meridian.base.Disk;
 import meridian.etcd.snapshot.EtcdSnapshot;
 import meridian.etcd.snapshot.EtcdSnapshotWriter;
+import meridian.server.Refusal;
 import meridian.store.rocks.BrokenSnapshot;
 import meridian.store.rocks.SnapshotArchive;
 import meridian.store.rocks.StorageConfig;
@@ -54,8 +56,18 @@ public final class SnapshotFile {
             }
         } else {
             new SnapshotArchive(disk).extract(file, scratch);
+            requireKey(
+                    StoreMachine.dataKeyId(scratch, disk), machine.encryption().keyId());
             machine.install(scratch);
         }
+    }
+
+    private static void requireKey(String ofSnapshot, String ofTarget) {
+        UnaryOperator<String> described = id -> id.isEmpty() ? "is not encrypted" : "has data key " + id;
+        Refusal.unless(
+                ofSnapshot.equals(ofTarget),
+                "The snapshot " + described.apply(ofSnapshot) + ", but the target " + described.apply(ofTarget)
+                        + ". Only `meridian backup restore` can change the encryption.");
     }
 
     /** Exports the content as a snapshot for {@code etcdctl snapshot restore}. */

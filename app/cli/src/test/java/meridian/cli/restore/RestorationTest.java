@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.base.Disk;
+import meridian.base.Environment;
 import meridian.base.Machine;
 import meridian.node.DataFolder;
 import meridian.node.NodeConfig;
@@ -99,8 +100,7 @@ class RestorationTest {
     }
 
     private DataFolder open(NodeConfig node) {
-        return DataFolder.open(
-                node.node().data(), node.cluster().name(), node.node().id(), disk, Machine.randomness());
+        return DataFolder.open(node, Environment.ofMachine());
     }
 
     private NodeConfig config(String id) {

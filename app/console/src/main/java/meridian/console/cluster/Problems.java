@@ -222,7 +222,9 @@ final class Problems {
     }
 
     private static double share(NodeView node) {
-        return (double) node.number("databaseBytes") / Math.max(1, node.number("quotaBytes"));
+        // 0 for none, also until the first leader has replicated it.
+        long quota = node.number("quotaBytes");
+        return quota == 0 ? 0 : (double) node.number("databaseBytes") / quota;
     }
 
     private static Problem storeNearlyFull(ClusterView view, NodeView node) {

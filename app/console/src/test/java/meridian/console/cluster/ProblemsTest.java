@@ -158,6 +158,12 @@ class ProblemsTest {
     }
 
     @Test
+    void a_store_without_a_quota_is_not_reported_as_full() {
+        facts(2).put("databaseBytes", 850).put("quotaBytes", 0);
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
     void an_alarm_is_reported_without_its_cause() {
         all("databaseBytes", "1000");
         all("alarms", "[\"NO_SPACE on n2\"]");

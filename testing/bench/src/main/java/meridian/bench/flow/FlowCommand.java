@@ -65,6 +65,8 @@ public final class FlowCommand implements Callable<Integer> {
                 files: {listen: "%s"}
                 kafka: {listen: "%s", startup: always, settings: {auto.create.topics.enable: true, log.message.timestamp.type: LogAppendTime}}
                 cache: {startup: never}
+                messaging: {startup: never}
+                zookeeper: {startup: never}
                 registry: {startup: never}
                 """.formatted(
                             ports.get(0), ports.get(1), ports.get(2), ports.get(3), ports.get(4), ports.get(5)));

@@ -85,6 +85,8 @@ public final class QueryCommand implements Callable<Integer> {
                 flow: {startup: never}
                 kafka: {startup: never}
                 cache: {startup: never}
+                messaging: {startup: never}
+                zookeeper: {startup: never}
                 registry: {startup: never}
                 """.formatted(ports.toArray()));
             Node node = new Node(http, folder, ports.get(0), ports.get(2));

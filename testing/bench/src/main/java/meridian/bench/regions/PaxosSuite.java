@@ -46,7 +46,7 @@ record PaxosSuite(RegionsSuite regions, boolean oneRegion) implements Suite, Dri
         return true;
     }
 
-    private static PutRequest put(String key) {
+    static PutRequest put(String key) {
         return PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
                 .setValue(VALUE)
@@ -87,8 +87,7 @@ record PaxosSuite(RegionsSuite regions, boolean oneRegion) implements Suite, Dri
                 new Measure(name, Measure.Quantity.OPERATIONS_PER_SECOND, new Goal.RatioAtLeast(0.7)), CLIENTS, key);
     }
 
-    private record Writers(Measure measure, int clients, BiFunction<Integer, Sequence, String> key)
-            implements ClientWorkload {
+    record Writers(Measure measure, int clients, BiFunction<Integer, Sequence, String> key) implements ClientWorkload {
         @Override
         public Clients connect(List<Address> endpoints) {
             Connections connections = new Connections(endpoints, clients);

@@ -47,7 +47,7 @@ import meridian.protocol.SpacesGrpc;
  * @param kind of the space; empty for etcd, whose leader is moved there explicitly
  */
 record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
-    private static final String SPACE = "bench";
+    static final String SPACE = "bench";
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ATTEMPT = Duration.ofMillis(750);
@@ -164,7 +164,7 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
                 .close();
     }
 
-    private void until(String what, BooleanSupplier condition) {
+    void until(String what, BooleanSupplier condition) {
         for (long begin = ticker.nanos(); ticker.since(begin).compareTo(TIMEOUT) < 0; ) {
             try {
                 if (condition.getAsBoolean()) {

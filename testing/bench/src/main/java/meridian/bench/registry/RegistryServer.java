@@ -36,6 +36,8 @@ record RegistryServer(String name, Address http, Address dns, ChildProcess proce
             metrics: {listen: "%s"}
             kafka: {startup: never}
             cache: {startup: never}
+            messaging: {startup: never}
+            zookeeper: {startup: never}
             files: {startup: never}
             flow: {startup: never}
             """.formatted(

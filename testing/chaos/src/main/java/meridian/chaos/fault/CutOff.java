@@ -23,7 +23,7 @@ record CutOff() implements Injection {
             }
         }
         NodeProcess next = scene.cluster().awaitLeader(mainland);
-        String outage = scene.awaitWrite(mainland);
+        String outage = scene.awaitFailover(mainland);
         List<Thread> racers = scene.race(leader, "cut");
         Await.pause(scene.hold());
         scene.cluster().healLinks();

@@ -21,7 +21,7 @@ record Pause(Function<FaultContext, Duration> length) implements Injection {
         List<NodeProcess> others = scene.cluster().others(leader);
         leader.pause();
         NodeProcess next = scene.cluster().awaitLeader(others);
-        String outage = scene.awaitWrite(others);
+        String outage = scene.awaitFailover(others);
         Await.pause(length.apply(scene));
         List<Thread> racers = scene.race(leader, "resume");
         Await.pause(RACE_LEAD);

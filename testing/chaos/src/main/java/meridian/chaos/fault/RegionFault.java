@@ -25,7 +25,7 @@ enum RegionFault implements Injection {
             }
             case ONE_WAY -> cut(inside, in(other, scene), scene);
         }
-        String outage = scene.awaitWrite(this == ONE_WAY ? scene.nodes() : outside);
+        String outage = this == ONE_WAY ? scene.awaitWrite(scene.nodes()) : scene.awaitFailover(outside);
         Await.pause(scene.hold());
         return region + (this == ONE_WAY ? " to " + other : "") + "; " + outage;
     }

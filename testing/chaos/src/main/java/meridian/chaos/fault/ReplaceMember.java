@@ -58,6 +58,7 @@ record ReplaceMember(Complication error) implements Injection {
             operator.moveLeader(next.id());
         }
         scene.awaitWrite(others);
+        scene.cluster().awaitResponse(learner);
         for (NodeProcess other : others) {
             scene.cluster().cut(other, learner);
             scene.cluster().cut(learner, other);

@@ -1,6 +1,7 @@
 package meridian.chaos.load;
 
 import io.etcd.jetcd.api.KeyValue;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.chaos.base.Folders;
 import meridian.testkit.Bank;
 import meridian.testkit.History;
+import meridian.testkit.ListAppend;
 import meridian.testkit.ListAppend.Step;
 
 /** The lists and accounts in the store, and their clients' history. Thread-safe. */
@@ -20,6 +23,9 @@ final class TransactionHistory {
     static final long BALANCE = 100;
     private static final int LISTS = 4;
     private static final int ACCOUNTS = 4;
+
+    /** The minimum of list transactions, of audits and of transfers, or the round proves nothing. */
+    private static final long DONE_MIN = 20;
 
     private final String prefix;
     private final List<String> accounts;
@@ -77,6 +83,10 @@ final class TransactionHistory {
         Map<String, Long> balances = new TreeMap<>();
         found.forEach(it -> balances.put(
                 it.getKey().toStringUtf8(), Long.parseLong(it.getValue().toStringUtf8())));
+        return audit(balances);
+    }
+
+    Map<String, Long> audit(Map<String, Long> balances) {
         if (!balances.isEmpty()) {
             try {
                 bank.require(balances);
@@ -96,10 +106,6 @@ final class TransactionHistory {
         return List.copyOf(wrongAudits);
     }
 
-    long audits() {
-        return audits.get();
-    }
-
     void listsAnswered() {
         answeredLists.incrementAndGet();
     }
@@ -112,8 +118,26 @@ final class TransactionHistory {
         unknownTransfers.incrementAndGet();
     }
 
-    long transfers() {
-        return transfers.get();
+    List<Finding> verify() {
+        return List.of(
+                Finding.of(
+                        "enough transactions",
+                        () -> Finding.require(
+                                Stream.of(answeredLists, audits, transfers).allMatch(done -> done.get() >= DONE_MIN),
+                                "only %s transactions on lists, %s audits and %s transfers were done, not %d each",
+                                answeredLists,
+                                audits,
+                                transfers,
+                                DONE_MIN)),
+                Finding.of("transactions are strictly serializable", () -> ListAppend.require(lists.everything())),
+                Finding.of(
+                        "the total balance is constant",
+                        () -> Finding.require(wrongAudits().isEmpty(), "%s", wrongAudits())));
+    }
+
+    void save(Path folder, String name) {
+        Folders.write(folder.resolve(name + ".txt"), Finding.lines(lists.everything()));
+        Folders.write(folder.resolve(name + "-audits.txt"), Finding.lines(wrongAudits()));
     }
 
     Workload.Count count() {

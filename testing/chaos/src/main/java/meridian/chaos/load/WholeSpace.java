@@ -44,7 +44,7 @@ public record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
     private boolean isWhole(SpaceStatus space) {
         List<ReplicaStatus> replicas = space.getReplicasList();
         return space.getCanLoseCount() == 3
-                && replicas.size() == endpoints.size()
+                && (space.getCopies() > 0 || replicas.size() == endpoints.size())
                 && replicas.stream().allMatch(ReplicaStatus::getReady)
                 && (wanted.getHome().isEmpty()
                         || replicas.stream()

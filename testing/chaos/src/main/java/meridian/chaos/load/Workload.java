@@ -15,6 +15,9 @@ public interface Workload extends AutoCloseable {
     /** Returns when everything has enough replicas to survive the next fault. */
     default void awaitReplicas() {}
 
+    /** Returns when a write succeeds through this node of the majority, for a service that fails over later than the store. */
+    default void awaitFailover(Endpoint node) {}
+
     /** Starts reads that are in flight to a node when a fault hits it. They terminate by themselves. */
     default List<Thread> race(Endpoint endpoint, String why) {
         return List.of();

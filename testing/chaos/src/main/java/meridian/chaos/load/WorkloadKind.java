@@ -3,13 +3,15 @@ package meridian.chaos.load;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.autoscale.AutoscaleWorkload;
 import meridian.chaos.load.cache.CacheWorkload;
 import meridian.chaos.load.cdn.CdnWorkload;
 import meridian.chaos.load.files.FilesWorkload;
 import meridian.chaos.load.kafka.KafkaWorkload;
+import meridian.chaos.load.messaging.MessagingWorkload;
 import meridian.chaos.load.registry.RegistryWorkload;
+import meridian.chaos.load.zookeeper.ZooKeeperWorkload;
 
 /** All workloads, by their command line names. */
 public enum WorkloadKind {
@@ -20,12 +22,19 @@ public enum WorkloadKind {
     LEASE("keys on leases whose owners renew, revoke or abandon them"),
     SPACES("the same keys in two spaces with different homes, and reads of bounded age (only if named)"),
     MOVES("the same, while homes change and voters that are down are replaced (only if named; use six nodes)"),
+    SHARDS("txn and watch in a sharded space, while shards split and move (only if named; use six nodes)"),
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
     CACHE("writers and readers of the cache (only if named, and where nodes share a machine)"),
     CDN("readers and purgers of the gateways' HTTP caches (only if named)"),
-    REGISTRY("service instances that stay or end, and lookups by DNS and HTTP (only if named)");
+    REGISTRY("service instances that stay or end, and lookups by DNS and HTTP (only if named)"),
+    MESSAGING("NATS publishers, subscribers and a queue group on every node (only if named)"),
+    SQL("the transactions of txn in PostgreSQL, over JDBC (only if named)"),
+    SQL_ASYNC("the same with asynchronous commits: a canary, which has to fail (only if named)"),
+    ZOOKEEPER("the clients of kv on znodes, and a session that has to survive (only if named)"),
+    AUTOSCALE(
+            "processes and a webhook that follow a load (only if named, and where nodes share a machine; use six nodes)");
 
     private final String meaning;
 
@@ -35,7 +44,7 @@ public enum WorkloadKind {
 
     /** Its command line name, and its key prefix. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public String meaning() {
@@ -45,9 +54,10 @@ public enum WorkloadKind {
     /** What the nodes' configuration needs for it, in YAML. */
     public String settings() {
         return switch (this) {
-            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG, REGISTRY -> "{}";
+            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG, REGISTRY, AUTOSCALE, MESSAGING, ZOOKEEPER -> "{}";
+            case SQL, SQL_ASYNC -> "postgres: {failover-timeout: 1s, failback-after: 20s}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
-            case MOVES -> "spaces: {replace-after: 2s}";
+            case MOVES, SHARDS -> "spaces: {replace-after: 2s}";
             case CDN -> "edge: {key: " + CdnWorkload.CONFIG_KEY + "}";
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
             case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
@@ -63,12 +73,18 @@ public enum WorkloadKind {
             case LEASE -> LeaseWorkload::new;
             case SPACES -> SpacesWorkload::new;
             case MOVES -> SpacesWorkload::moving;
+            case SHARDS -> ShardsWorkload::new;
             case PAXOS -> PaxosWorkload::new;
             case FILES -> FilesWorkload::new;
             case LOG -> KafkaWorkload::new;
             case CACHE -> CacheWorkload::new;
             case CDN -> CdnWorkload::new;
             case REGISTRY -> RegistryWorkload::new;
+            case MESSAGING -> MessagingWorkload::new;
+            case SQL -> stage -> new SqlWorkload(stage, "on");
+            case SQL_ASYNC -> stage -> new SqlWorkload(stage, "local");
+            case ZOOKEEPER -> ZooKeeperWorkload::new;
+            case AUTOSCALE -> AutoscaleWorkload::new;
         };
     }
 
@@ -82,9 +98,6 @@ public enum WorkloadKind {
 
     /** The default workloads. Brokers would take most of a small machine. */
     public static List<WorkloadKind> usual() {
-        return Arrays.stream(values())
-                .filter(kind -> !Set.of(LOG, CACHE, CDN, SPACES, MOVES, PAXOS, FILES, REGISTRY)
-                        .contains(kind))
-                .toList();
+        return List.of(KV, TXN, LOCK, WATCH, LEASE);
     }
 }

@@ -1,0 +1,101 @@
+package meridian.cli;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import meridian.base.Disk;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import meridian.component.Component;
+import meridian.server.encryption.EncryptionConfig;
+import meridian.server.encryption.Keyring;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Writes the keyring that a configuration file names. */
+abstract class EncryptionCommand implements Callable<Integer> {
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            required = true,
+            description = "A configuration file with the section encryption.")
+    private Path file = Path.of("");
+
+    private final List<Component<?>> components;
+    final Screen screen;
+    final Disk disk;
+
+    private EncryptionCommand(List<Component<?>> components, Screen screen, Disk disk) {
+        this.components = components;
+        this.screen = screen;
+        this.disk = disk;
+    }
+
+    @Override
+    public Integer call() {
+        run(ConfigFile.read(file.toAbsolutePath(), components, disk)
+                .config()
+                .encryption()
+                .orElseThrow(() -> new Failure(file + " has no section encryption.")));
+        return ExitCode.OK;
+    }
+
+    abstract void run(EncryptionConfig config);
+
+    @Command(
+            name = "init",
+            description = "Creates the keyring of a new cluster: a data key, encrypted with the master key.",
+            footer = {
+                "",
+                "Run it once, and copy the keyring to all other machines.",
+                "",
+                "Examples:",
+                "  meridian encryption init --config /etc/meridian/meridian.yaml"
+            })
+    static final class Init extends EncryptionCommand {
+        Init(List<Component<?>> components, Screen screen, Disk disk) {
+            super(components, screen, disk);
+        }
+
+        @Override
+        void run(EncryptionConfig config) {
+            if (disk.exists(config.keyring())) {
+                throw new Failure(config.keyring() + " already exists, and data may depend on it.");
+            }
+            Keyring keyring = Keyring.generate(config.masterKeys(), disk);
+            disk.replace(config.keyring(), keyring.encode());
+            screen.print("Created " + config.keyring() + " with data key " + keyring.dataKeyId() + ".");
+        }
+    }
+
+    @Command(
+            name = "rotate",
+            description = "Encrypts the keyring with a new master key. No data is rewritten, and no node restarts.",
+            footer = {
+                "",
+                "First put the new key on a line before the old one. Run this on each machine, and take a backup. Then remove the",
+                "old key.",
+                "",
+                "Examples:",
+                "  meridian encryption rotate --config /etc/meridian/meridian.yaml"
+            })
+    static final class Rotate extends EncryptionCommand {
+        Rotate(List<Component<?>> components, Screen screen, Disk disk) {
+            super(components, screen, disk);
+        }
+
+        @Override
+        void run(EncryptionConfig config) {
+            Keyring before = config.readKeyring(disk);
+            Keyring after = before.rotate(config.masterKeys(), disk);
+            if (after.masterKeyId().equals(before.masterKeyId())) {
+                throw new Failure("The keyring already uses the first key in " + config.masterKeys()
+                        + ": put a new one before it.");
+            }
+            disk.replace(config.keyring(), after.encode());
+            screen.print("Rotated " + config.keyring() + " from master key " + before.masterKeyId() + " to "
+                    + after.masterKeyId() + ".");
+        }
+    }
+}

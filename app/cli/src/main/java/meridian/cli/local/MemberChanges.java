@@ -1,0 +1,73 @@
+package meridian.cli.local;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.etcd.jetcd.api.Member;
+import io.etcd.jetcd.api.MemberAddRequest;
+import io.etcd.jetcd.api.MemberListRequest;
+import io.etcd.jetcd.api.MemberRemoveRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import meridian.command.ClusterConnection;
+import meridian.command.Failure;
+import meridian.command.Json;
+import meridian.command.Screen;
+import meridian.node.MemberDrain;
+
+/** Adds and removes members, for {@code meridian member} and {@code meridian up --nodes}. */
+public record MemberChanges(ClusterConnection cluster, Screen screen) {
+    private static final Duration DRAIN_POLL = Duration.ofMillis(500);
+
+    public List<Member> list() {
+        return cluster.members()
+                .memberList(MemberListRequest.getDefaultInstance())
+                .getMembersList();
+    }
+
+    Optional<Member> at(String peer) {
+        return list().stream()
+                .filter(member -> member.getPeerURLsList().stream().anyMatch(url -> url.endsWith("//" + peer)))
+                .findFirst();
+    }
+
+    public void add(String peer, boolean learner) {
+        cluster.members()
+                .memberAdd(MemberAddRequest.newBuilder()
+                        .addPeerURLs("http://" + peer)
+                        .setIsLearner(learner)
+                        .build());
+    }
+
+    public void remove(Member member, boolean drain) {
+        if (drain && !member.getName().isEmpty()) {
+            drain(member.getName());
+        }
+        cluster.members()
+                .memberRemove(
+                        MemberRemoveRequest.newBuilder().setID(member.getID()).build());
+    }
+
+    private void drain(String node) {
+        List<String> shown = List.of();
+        while (true) {
+            List<String> pending = cluster.run(
+                            MemberDrain.OPERATION, Json.object().put("node", node))
+                    .path("pending")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList();
+            if (pending.isEmpty()) {
+                return;
+            }
+            if (!pending.equals(shown)) {
+                screen.remark("Draining " + node + ": " + String.join("; ", pending));
+                shown = pending;
+            }
+            LockSupport.parkNanos(DRAIN_POLL.toNanos());
+            if (Thread.currentThread().isInterrupted()) {
+                throw new Failure("Interrupted; " + node + " is still a member.");
+            }
+        }
+    }
+}

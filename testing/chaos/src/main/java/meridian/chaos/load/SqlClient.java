@@ -1,0 +1,169 @@
+package meridian.chaos.load;
+
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import meridian.chaos.base.Await;
+import meridian.testkit.History;
+import meridian.testkit.ListAppend.Step;
+import meridian.testkit.SeededRandomness;
+
+/**
+ * Appends to lists and transfers money over JDBC, through one node. A read of a list rewrites its row, so each such transaction holds locks
+ * and waits for the quorum. Their history is strictly serializable unless a commit is lost or two primaries acknowledge.
+ */
+final class SqlClient {
+    private final String url;
+    private final TransactionHistory history;
+    private final Timeline timeline;
+    private final SeededRandomness random;
+    private String name = "";
+
+    private interface Work {
+        void run(Connection connection) throws SQLException;
+    }
+
+    SqlClient(
+            Endpoint node,
+            String synchronousCommit,
+            TransactionHistory history,
+            Timeline timeline,
+            SeededRandomness random) {
+        this.url = "jdbc:postgresql://" + node.port("postgres") + "/" + SqlWorkload.DATABASE
+                + "?user=chaos&socketTimeout=4&connectTimeout=2&options=-csynchronous_commit%3D" + synchronousCommit
+                + node.certificates()
+                        .map(folder -> "&sslmode=verify-full&sslrootcert="
+                                + node.authority().orElseThrow() + "&sslcert=" + folder.resolve("client-root.crt")
+                                + "&sslkey=" + folder.resolve("client-root.key") + "&pemKeyAlgorithm=EC")
+                        .orElse("");
+        this.history = history;
+        this.timeline = timeline;
+        this.random = random;
+    }
+
+    /** Each connection is a new client in the history. */
+    private boolean connected(Work work) {
+        name = Long.toHexString(random.nextLong());
+        try (Connection connection = DriverManager.getConnection(url)) {
+            connection.setAutoCommit(false);
+            work.run(connection);
+            return true;
+        } catch (SQLException _) {
+            Await.pause(Duration.ofMillis(100));
+            return false;
+        }
+    }
+
+    boolean createTables() {
+        return connected(connection -> {
+            query(connection, "CREATE TABLE IF NOT EXISTS lists (name text PRIMARY KEY, items text)");
+            query(connection, "CREATE TABLE IF NOT EXISTS accounts (name text PRIMARY KEY, balance bigint)");
+            for (String account : history.accounts()) {
+                query(
+                        connection,
+                        "INSERT INTO accounts VALUES (?, ?) ON CONFLICT DO NOTHING",
+                        account,
+                        TransactionHistory.BALANCE);
+            }
+            connection.commit();
+        });
+    }
+
+    void runUntil(BooleanSupplier over) {
+        while (!over.getAsBoolean()) {
+            connected(connection -> {
+                while (!over.getAsBoolean()) {
+                    // In the order of their names, which avoids deadlocks.
+                    useLists(
+                            connection,
+                            TransactionHistory.lists(history.listPrefix()).stream()
+                                    .filter(_ -> random.chance(0.5))
+                                    .<Step>map(list -> random.chance(0.5)
+                                            ? new Step.Append(list, history.nextValue())
+                                            : new Step.Read(list))
+                                    .toList());
+                    transfer(connection);
+                    Await.pause(random.between(Duration.ofMillis(50), Duration.ofMillis(250)));
+                }
+            });
+        }
+    }
+
+    boolean readAllLists() {
+        List<Step> reads = history.lists().everything().stream()
+                .flatMap(operation -> operation.input().stream())
+                .map(Step::key)
+                .distinct()
+                .sorted()
+                .<Step>map(Step.Read::new)
+                .toList();
+        return connected(connection -> useLists(connection, reads));
+    }
+
+    private void useLists(Connection connection, List<Step> steps) throws SQLException {
+        if (steps.isEmpty()) {
+            return;
+        }
+        History.Call<List<Step>, List<List<Long>>> call = history.lists().invoke(name, steps);
+        long requested = timeline.nanos();
+        List<List<Long>> read = new ArrayList<>();
+        for (Step step : steps) {
+            String items = query(
+                            connection,
+                            "INSERT INTO lists VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET items = lists.items || excluded.items RETURNING items",
+                            step.key(),
+                            step instanceof Step.Append append ? append.value() + " " : "")
+                    .getFirst();
+            if (step instanceof Step.Read) {
+                read.add(items.isEmpty() ? List.of() : TransactionHistory.list(items));
+            }
+        }
+        connection.commit();
+        call.responded(read);
+        timeline.responded(requested, true);
+        history.listsAnswered();
+    }
+
+    private void transfer(Connection connection) throws SQLException {
+        Map<String, Long> balances = history.audit(query(
+                        connection,
+                        "SELECT name || ' ' || balance FROM accounts WHERE name ^@ ? ORDER BY name FOR UPDATE",
+                        history.allAccounts().toUtf8())
+                .stream()
+                .map(row -> row.split(" ", 2))
+                .collect(Collectors.toMap(row -> row[0], row -> Long.parseLong(row[1]))));
+        String from = random.pick(history.accounts());
+        long amount = random.between(0, balances.getOrDefault(from, 0L));
+        query(connection, "UPDATE accounts SET balance = balance - ? WHERE name = ?", amount, from);
+        query(
+                connection,
+                "UPDATE accounts SET balance = balance + ? WHERE name = ?",
+                amount,
+                random.pick(history.accounts()));
+        connection.commit();
+        history.transferred();
+    }
+
+    private static List<String> query(Connection connection, String sql, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(sql)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            List<String> values = new ArrayList<>();
+            try (ResultSet rows = statement.execute() ? statement.getResultSet() : null) {
+                while (rows != null && rows.next()) {
+                    values.add(rows.getString(1));
+                }
+            }
+            return values;
+        }
+    }
+}

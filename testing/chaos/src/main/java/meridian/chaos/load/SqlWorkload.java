@@ -1,0 +1,109 @@
+package meridian.chaos.load;
+
+import io.grpc.StatusRuntimeException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.chaos.base.Await;
+import meridian.command.ClusterConnection;
+import meridian.command.Failure;
+import meridian.postgres.SqlApi;
+
+/** Two {@link SqlClient}s on each node, in a database that is placed by default. */
+final class SqlWorkload implements Workload {
+    static final String DATABASE = "chaos";
+
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
+
+    private final WorkloadContext stage;
+    private final String synchronousCommit;
+    private final TransactionHistory history;
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean over;
+
+    SqlWorkload(WorkloadContext stage, String synchronousCommit) {
+        this.stage = stage;
+        this.synchronousCommit = synchronousCommit;
+        this.history = new TransactionHistory(stage.prefix());
+    }
+
+    @Override
+    public String name() {
+        return stage.name();
+    }
+
+    @Override
+    public void start() {
+        awaitReplicas();
+        Await.until("the tables", READY_MAX, client(stage.endpoints().getFirst())::createTables);
+        Stream.concat(stage.endpoints().stream(), stage.endpoints().stream())
+                .map(this::client)
+                .forEach(client -> threads.add(Thread.ofVirtual().start(() -> client.runUntil(() -> over))));
+    }
+
+    private SqlClient client(Endpoint node) {
+        return new SqlClient(
+                node,
+                synchronousCommit,
+                history,
+                stage.timeline(),
+                stage.randomness().fork());
+    }
+
+    /** Also shows that each former primary has rejoined. */
+    @Override
+    public void awaitReplicas() {
+        Await.until("all replicas of the database", READY_MAX, () -> {
+            try (StoreClient node = new StoreClient(stage.endpoints().getFirst())) {
+                ClusterConnection cluster = new ClusterConnection(node.channel(), Duration.ofSeconds(10));
+                if (SqlApi.LIST.send(cluster, true).length == 0) {
+                    SqlApi.CREATE.send(cluster, new SqlApi.Create(DATABASE, null, null, null));
+                }
+                return SqlApi.STATUS.send(cluster, DATABASE).state() == SqlApi.State.READY;
+            } catch (StatusRuntimeException | Failure _) {
+                return false;
+            }
+        });
+    }
+
+    @Override
+    public void awaitFailover(Endpoint node) {
+        Await.until("a commit through " + node.node(), READY_MAX, client(node)::readAllLists);
+    }
+
+    /** A commit that is lost later shows only in a last read. */
+    @Override
+    public void stop() {
+        awaitReplicas();
+        over = true;
+        Await.end(threads);
+        Await.until("the last read", READY_MAX, client(stage.endpoints().getFirst())::readAllLists);
+    }
+
+    @Override
+    public void refresh() {
+        history.renewLists();
+    }
+
+    @Override
+    public Count count() {
+        return history.count();
+    }
+
+    @Override
+    public List<Finding> verify(FinalState truth) {
+        return history.verify();
+    }
+
+    @Override
+    public void save(Path folder) {
+        history.save(folder, name());
+    }
+
+    @Override
+    public void close() {
+        over = true;
+    }
+}
