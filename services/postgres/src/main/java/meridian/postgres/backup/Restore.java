@@ -4,6 +4,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,11 +53,14 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
         data.configure(parameters);
         data.shell().pipe(this::sendWal, "exec postgres");
         data.configure(Parameters.of(database));
-        data.runSingleUser(List.of(
-                "ALTER DATABASE " + SqlSession.identifier(origin.name()) + " RENAME TO "
-                        + SqlSession.identifier(database.name()),
-                // They would take the changes that are meant for the source.
-                "UPDATE pg_catalog.pg_subscription SET subenabled = false"));
+        List<String> statements = new ArrayList<>();
+        if (!origin.name().equals(database.name())) {
+            statements.add("ALTER DATABASE " + SqlSession.identifier(origin.name()) + " RENAME TO "
+                    + SqlSession.identifier(database.name()));
+        }
+        // They would take the changes that are meant for the source.
+        statements.add("UPDATE pg_catalog.pg_subscription SET subenabled = false");
+        data.runSingleUser(statements);
     }
 
     private boolean sendBackup(Process tar) throws IOException {
