@@ -8,6 +8,7 @@ import meridian.bench.autoscale.AutoscaleCommand;
 import meridian.bench.cache.CacheCommand;
 import meridian.bench.edge.CdnCommand;
 import meridian.bench.edge.EdgeCommand;
+import meridian.bench.encryption.EncryptionCommand;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.etcd.LoadCommand;
 import meridian.bench.files.S3Command;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Model.OptionSpec;
             RegionsCommand.class,
             ShardsCommand.class,
             S3Command.class,
+            EncryptionCommand.class,
             TimeCommand.class,
             ClockCommand.class,
             BoundCommand.class,

@@ -51,7 +51,12 @@ public final class MeridianSystem implements SystemUnderTest {
 
     /** Three nodes, with as much space as the peers get. */
     public static MeridianSystem cluster(Path home, Path scratch) {
-        return new MeridianSystem(home, scratch, CLUSTER_NODES, "store:\n  quota-bytes: " + SPACE_BYTES_MAX + "\n");
+        return cluster(home, scratch, "");
+    }
+
+    public static MeridianSystem cluster(Path home, Path scratch, String settings) {
+        return new MeridianSystem(
+                home, scratch, CLUSTER_NODES, "store:\n  quota-bytes: " + SPACE_BYTES_MAX + "\n" + settings);
     }
 
     @Override

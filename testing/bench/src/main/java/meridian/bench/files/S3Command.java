@@ -18,8 +18,6 @@ import picocli.CommandLine.Spec;
 /** {@code bench files}. */
 @Command(name = "files", description = "Runs Ceph's radosgw and Meridian in turn, each with three replicas.")
 public final class S3Command implements Callable<Integer> {
-    /** The offset of a node's S3 port from its etcd client port. */
-    private static final int PORT_STEP = 8;
 
     @Mixin
     private RunOptions options = new RunOptions();
@@ -40,7 +38,7 @@ public final class S3Command implements Callable<Integer> {
                         Machine.clock(),
                         Machine.ticker())
                 .run(
-                        new S3Suite(PORT_STEP),
+                        S3Suite.MERIDIAN,
                         new Progress(spec.commandLine().getErr()),
                         spec.commandLine().getOut());
         return 0;

@@ -36,7 +36,10 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 
 /** Puts, gets and lists, through one port. */
-record S3Suite(int portStep) implements Suite, Protocol {
+public record S3Suite(int portStep) implements Suite, Protocol {
+    /** A node's S3 port is this far from its etcd client port. */
+    public static final S3Suite MERIDIAN = new S3Suite(8);
+
     private static final ObjectName BUCKET = new ObjectName("bench", "");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final List<Integer> KIBIBYTES = List.of(4, 1 << 10, 64 << 10);
