@@ -111,7 +111,7 @@ def dump():
     for space in ["bank", "flags"]:
         show(space, run(f"./meridian kv get --prefix --space {space}", ""))
     show("messages", sorted(consume("orders", "%p %o %T %s")))
-    show("offsets", run("./meridian kafka group show billing"))
+    show("offsets", run("./meridian kafka group describe billing"))
     versions = s3.list_object_versions(Bucket="docs")["Versions"]
     bodies = (s3.get_object(Bucket="docs", Key=each["Key"], VersionId=each["VersionId"])["Body"].read() for each in versions)
     show("objects", [(each, hashlib.md5(body).digest()) for each, body in zip(versions, bodies)])

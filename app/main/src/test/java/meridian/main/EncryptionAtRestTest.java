@@ -132,6 +132,33 @@ class EncryptionAtRestTest {
     }
 
     @Test
+    @Tag("long")
+    void backups_that_keep_everything_need_only_the_permission_to_create_objects(@TempDir Path home)
+            throws IOException {
+        try (TestCluster provider = TestCluster.ofSize(1).with(Components.ALL).start()) {
+            ClusterCommands remote = new ClusterCommands(provider);
+            remote.done("files mb s3://safe");
+            remote.enableAccessControl("read safe/ --prefix --on files", "write safe/ --prefix --on files-create");
+            Path key = Files.writeString(home.resolve("key"), remote.done("files key --user anna"));
+            String url = "http://127.0.0.1:" + provider.port(0, "files") + "/safe/prod";
+            try (TestCluster cluster = TestCluster.ofSize(1)
+                    .with(Components.ALL)
+                    .encrypted()
+                    .settings("backup: {to: {url: '%s', credentials: '%s'}, every: 0s, keep: 0}".formatted(url, key))
+                    .start()) {
+                ClusterCommands commands = new ClusterCommands(cluster);
+                fill(commands, home);
+                commands.done("backup now");
+                commands.done("backup now --full");
+                commands.done("backup restore-item bucket docs --as copy");
+                assertThat(commands.done("backup list " + url + " --credentials " + key)
+                                .lines())
+                        .hasSize(3);
+            }
+        }
+    }
+
+    @Test
     void a_wrong_or_missing_key_stops_the_start_and_changes_nothing() throws IOException {
         try (TestCluster cluster = TestCluster.ofSize(1).encrypted().start()) {
             cluster.stop();

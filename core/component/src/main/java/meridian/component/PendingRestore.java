@@ -9,7 +9,7 @@ import meridian.base.Disk;
  */
 public final class PendingRestore {
     /** Relative to the data folder. It describes the backup. */
-    public static final String FILE = "backup/restore.json";
+    public static final String FILE = "pending-restore.json";
 
     public static final String MESSAGE = "The cluster is being restored from a backup.";
 

@@ -9,6 +9,7 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
+import meridian.component.PendingRestore;
 import meridian.server.Refusal;
 
 /** A node's open data folder: locked, and verified to belong to this node. */
@@ -176,6 +177,7 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(RAFT));
         disk.delete(path.resolve(STORE));
         disk.delete(restoring(path));
+        disk.delete(path.resolve(PendingRestore.FILE));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
         disk.list(path).stream().filter(DataFolder::isOwn).forEach(disk::delete);
     }
