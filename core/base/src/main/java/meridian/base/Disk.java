@@ -46,6 +46,9 @@ public interface Disk {
     /** Overwrites a part of a file without extending it. A crash may leave the old bytes, the new ones, or a mix. */
     void overwrite(Path file, long offset, byte[] bytes);
 
+    /** Shortens a file. The remaining content and its size are durable when it returns. */
+    void truncate(Path file, long size);
+
     /** Creates the folder and its missing parents. Their names are durable when it returns. */
     void createFolders(Path folder);
 

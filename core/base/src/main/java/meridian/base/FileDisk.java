@@ -127,6 +127,16 @@ final class FileDisk implements Disk {
     }
 
     @Override
+    public void truncate(Path file, long size) {
+        requesting(() -> {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                channel.truncate(size).force(true);
+                return file;
+            }
+        });
+    }
+
+    @Override
     public void createFolders(Path folder) {
         if (Files.isDirectory(folder)) {
             return;

@@ -87,6 +87,11 @@ final class DyingDisk implements Disk {
     }
 
     @Override
+    public void truncate(Path file, long size) {
+        change().truncate(file, size);
+    }
+
+    @Override
     public void createFolders(Path folder) {
         change().createFolders(folder);
     }

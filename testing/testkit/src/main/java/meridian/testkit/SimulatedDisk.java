@@ -119,6 +119,16 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public synchronized void truncate(Path path, long size) {
+        request(Action.FORCE, absolute(path));
+        SimulatedFile content = file(absolute(path));
+        byte[] kept = content.read(0, Math.toIntExact(size));
+        content.empty();
+        content.write(kept, kept.length);
+        content.force();
+    }
+
+    @Override
     public synchronized long size(Path path) {
         return file(absolute(path)).length();
     }
