@@ -1,5 +1,6 @@
 package meridian.cache;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,9 +11,12 @@ import meridian.cache.cli.CacheCommands;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
+import meridian.cache.engine.Persistence;
+import meridian.cache.persistence.PersistentCache;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.AdminAuth;
+import meridian.component.BackupSource;
 import meridian.component.CacheClient;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -105,6 +109,8 @@ public final class CacheComponent implements Component<CacheConfig> {
                     "cache.memory is " + (config.memory() >> 20) + " MiB, more than 80% of the node's heap of "
                             + (heap >> 20) + " MiB: lower it, or give the node a larger heap.");
         }
+        Path folder = node.folder().resolve(name());
+        PersistentCache.requireMatchingFiles(node.ports().disk(), folder, config.persistence(), config.shards());
         AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
         ReplicatedLibraries libraries = new ReplicatedLibraries(node.state());
         CacheServer server = CacheServer.start(
@@ -128,12 +134,17 @@ public final class CacheComponent implements Component<CacheConfig> {
                                 node.cluster(),
                                 node.links(),
                                 node.ports(),
-                                node.folder().resolve(name()),
+                                node.encryption(),
+                                folder,
                                 loop,
                                 // Without its port a primary would have clients redirected to another process.
                                 () -> Objects.requireNonNull(access.get()).isReady()
                                         && listener.bindError().isEmpty(),
-                                node.diskAlarm()::refusal)));
+                                node.diskAlarm()::refusal),
+                        Optional.of(config.persistence())
+                                .filter(mode -> mode != Persistence.Mode.NONE)
+                                .map(mode ->
+                                        new PersistentCache(node, folder, loop, caches, mode, config.rewriteMin()))));
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
@@ -153,6 +164,11 @@ public final class CacheComponent implements Component<CacheConfig> {
         @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(CacheStatus.of(server, memory));
+        }
+
+        @Override
+        public Optional<BackupSource> backupSource() {
+            return server.cluster().backupSource();
         }
 
         @Override

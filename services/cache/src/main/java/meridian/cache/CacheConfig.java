@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Persistence;
 import meridian.cache.region.Regions;
 import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
@@ -26,6 +27,7 @@ import meridian.server.config.Kinds;
  * @param replicas replicas per shard, if there are several shards
  * @param durable prefixes of the keys that are kept in the store
  * @param warmStart the maximum age of a snapshot; zero for none
+ * @param rewriteMin the size below which an append-only file is not rewritten
  */
 public record CacheConfig(
         Startup startup,
@@ -40,11 +42,17 @@ public record CacheConfig(
         int replicas,
         Regions regions,
         List<String> durable,
-        Duration warmStart) {
+        Duration warmStart,
+        Persistence.Mode persistence,
+        long rewriteMin) {
     static final PortSpec PORT = PortSpec.of(6379, true);
     private static final int SHARDS_MAX = 64;
 
     public CacheConfig {
+        if (persistence != Persistence.Mode.NONE && (regions.areApart() || warmStart.isPositive())) {
+            throw new IllegalArgumentException(
+                    "cache.persistence needs `cache.regions: global`, and replaces cache.warm-start");
+        }
         if (regions.areApart() && warmStart.isPositive()) {
             throw new IllegalArgumentException(
                     "cache.warm-start needs `cache.regions: global`: a snapshot would bring back what other regions have deleted");
@@ -68,6 +76,11 @@ public record CacheConfig(
     }
 
     static CacheConfig read(Fields fields) {
+        Persistence.Mode persistence = fields.value(
+                "persistence",
+                Kind.oneOf(Persistence.Mode.class),
+                "none",
+                "Whether writes are logged to disk: with an fsync every second (`everysec`), or on a majority of the copies before each reply (`always`), which a job queue needs. The same on all nodes.");
         return new CacheConfig(
                 Startup.read(fields, "With `never` this node has neither a port nor a replica."),
                 new PortConfig(
@@ -86,8 +99,8 @@ public record CacheConfig(
                 fields.value(
                         "eviction",
                         Kind.oneOf(Eviction.class),
-                        "allkeys-lfu",
-                        "The eviction policy, named as in Redis."),
+                        persistence == Persistence.Mode.NONE ? "allkeys-lfu" : "noeviction",
+                        "The eviction policy, named as in Redis. With `persistence` the default is `noeviction`."),
                 fields.value("request-bytes-max", Kinds.SIZE, "16MiB", "The longest command that a client may send."),
                 fields.value(
                         "client-memory",
@@ -125,7 +138,13 @@ public record CacheConfig(
                         "warm-start",
                         Kinds.PERIOD_OR_NONE,
                         "0s",
-                        "A node that is stopped saves its keys, and loads them if it starts within this time. `0s` for never."));
+                        "A node that is stopped saves its keys, and loads them if it starts within this time. `0s` for never."),
+                persistence,
+                fields.value(
+                        "aof-rewrite-min-size",
+                        Kinds.SIZE,
+                        "64MiB",
+                        "A shard's append-only file is rewritten when it has doubled since the last rewrite, and is larger than this."));
     }
 
     private static TlsFiles readTls(Fields fields) {

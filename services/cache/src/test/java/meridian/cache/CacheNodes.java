@@ -3,6 +3,7 @@ package meridian.cache;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import meridian.cache.cli.RespClient;
+import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;
@@ -28,6 +29,19 @@ record CacheNodes(TestCluster cluster) implements AutoCloseable {
 
     ClusterCommands commands() {
         return new ClusterCommands(cluster);
+    }
+
+    /** The cache's status, as JSON. */
+    String status(int node) {
+        return cluster.node(node)
+                .use(NodeReport.class)
+                .status()
+                .at("/components/cache")
+                .toString();
+    }
+
+    void awaitStatus(int node, String regex) {
+        Await.await(regex, () -> status(node), text -> text.matches(".*" + regex + ".*"));
     }
 
     /** Reconnects when the node closes the connection during a failover, as clients do. */

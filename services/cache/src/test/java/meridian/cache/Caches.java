@@ -7,6 +7,7 @@ import meridian.base.Address;
 import meridian.base.Environment;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Persistence;
 import meridian.cache.region.Regions;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
@@ -52,7 +53,9 @@ final class Caches {
                         1,
                         Regions.GLOBAL,
                         List.of(),
-                        Duration.ZERO),
+                        Duration.ZERO,
+                        Persistence.Mode.NONE,
+                        0),
                 ports);
     }
 }

@@ -26,10 +26,10 @@ final class Broadcast {
     private final Transport links;
     private final EventLoop loop;
     private final ShardController placement;
-    private final LocalShard first;
+    private final ShardRole first;
     private final Map<NodeId, Long> unconfirmed = new HashMap<>();
 
-    Broadcast(Transport links, EventLoop loop, ShardController placement, LocalShard first) {
+    Broadcast(Transport links, EventLoop loop, ShardController placement, ShardRole first) {
         this.links = links;
         this.loop = loop;
         this.placement = placement;

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
+import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.cache.durable.DurableKeys;
@@ -24,10 +25,12 @@ import meridian.cache.engine.Revocation;
 import meridian.cache.engine.Slot;
 import meridian.cache.engine.Topology;
 import meridian.cache.engine.Topology.Part;
+import meridian.cache.persistence.PersistentCache;
 import meridian.cache.region.RegionSync;
 import meridian.cache.region.Regions;
 import meridian.cluster.Cluster;
 import meridian.cluster.SystemState;
+import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.net.Transport;
 import meridian.store.Store;
@@ -59,9 +62,10 @@ public final class CacheCluster {
             Mode mode,
             ShardController placement,
             ForwardingProxy relay,
-            List<LocalShard> shards,
-            List<SnapshotFile> snapshots,
-            Optional<DurableKeys> durable) {}
+            List<ShardRole> shards,
+            Runnable save,
+            Optional<DurableKeys> durable,
+            Optional<BackupSource> backup) {}
 
     private CacheCluster(Around around, List<Cache> caches, @Nullable Shards cluster) {
         this.around = around;
@@ -89,6 +93,7 @@ public final class CacheCluster {
             Cluster cluster,
             Transport links,
             Environment ports,
+            Encryption encryption,
             Path folder,
             EventLoop loop,
             BooleanSupplier ready,
@@ -131,13 +136,13 @@ public final class CacheCluster {
     }
 
     /** @param caches one for each shard */
-    public static CacheCluster over(Around around, List<Cache> caches, Layout layout, Surroundings node) {
+    public static CacheCluster over(
+            Around around, List<Cache> caches, Layout layout, Surroundings node, Optional<PersistentCache> persistent) {
         ForwardingProxy relay = new ForwardingProxy(node.links(), node.loop(), caches, around);
-        List<LocalShard> shards = new ArrayList<>();
-        for (int i = 0; i < caches.size(); i++) {
-            shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
-        }
-        List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
+        Roles roles = persistent
+                .map(each -> persistentRoles(each, node, relay))
+                .orElseGet(() -> inMemoryRoles(caches, layout, node, relay));
+        List<ShardRole> shards = roles.shards;
         ShardController placement = new ShardController(node, layout, shards);
         Broadcast broadcast = new Broadcast(node.links(), node.loop(), placement, shards.getFirst());
         Optional<DurableKeys> durable = Optional.of(layout.durable())
@@ -156,23 +161,57 @@ public final class CacheCluster {
             caches.get(i).broadcast((channel, text) -> broadcast.publish(shard, channel, text));
             durable.ifPresent(caches.get(i)::delegate);
         }
+        broadcast.start();
+        relay.start(shard -> shards.get(shard).isOwn());
+        CacheCluster cacheCluster = new CacheCluster(
+                around,
+                caches,
+                new Shards(
+                        layout.mode(),
+                        placement,
+                        relay,
+                        shards,
+                        roles.save,
+                        durable,
+                        persistent.map(each ->
+                                each.backupSource(shard -> shards.get(shard).primary()))));
+        placement.start(cacheCluster::use);
+        if (layout.startsAtOnce() || caches.size() > 1 || persistent.isPresent()) {
+            cacheCluster.use();
+        }
+        return cacheCluster;
+    }
+
+    private record Roles(List<ShardRole> shards, Runnable save) {}
+
+    private static Roles persistentRoles(PersistentCache cache, Surroundings node, ForwardingProxy relay) {
+        return new Roles(
+                IntStream.range(0, cache.shards().size())
+                        .<ShardRole>mapToObj(i -> new PersistentRole(
+                                i, cache.shards().get(i), node.links().self(), relay))
+                        .toList(),
+                cache::close);
+    }
+
+    private static Roles inMemoryRoles(List<Cache> caches, Layout layout, Surroundings node, ForwardingProxy relay) {
+        List<LocalShard> shards = new ArrayList<>();
+        for (int i = 0; i < caches.size(); i++) {
+            shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
+        }
+        List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
         node.links().serve(RegionSync.SERVICE, (from, message) -> {
             ByteReader in = new ByteReader(message);
             return CompletableFuture.supplyAsync(() -> shards.get(in.number()).receive(from, in), node.loop());
         });
-        broadcast.start();
-        relay.start(shard -> shards.get(shard).isOwn());
         ReplicationReceiver.serve(
                 node.links(),
                 node.loop(),
                 shards.stream().map(LocalShard::follower).toList());
-        CacheCluster cacheCluster = new CacheCluster(
-                around, caches, new Shards(layout.mode(), placement, relay, shards, snapshots, durable));
-        placement.start(cacheCluster::use);
-        if (layout.startsAtOnce() || caches.size() > 1) {
-            cacheCluster.use();
-        }
-        return cacheCluster;
+        return new Roles(
+                List.copyOf(shards),
+                () -> IntStream.range(0, snapshots.size())
+                        .filter(i -> shards.get(i).isWorthSaving())
+                        .forEach(i -> snapshots.get(i).save(caches.get(i))));
     }
 
     /** The cache runs no timer and has no primary until a client connects to any node. */
@@ -194,7 +233,9 @@ public final class CacheCluster {
         for (int i = 0; i < shards.size() && ageMax.isPositive(); i++) {
             LocalShard shard = shards.get(i);
             files.add(new SnapshotFile(
-                    node.ports().disk(), node.folder().resolve("shard-" + i + "-of-" + shards.size())));
+                    node.ports().disk(),
+                    node.encryption(),
+                    node.folder().resolve("shard-" + i + "-of-" + shards.size())));
             // With the lowest term, so that any node that kept running wins. Among snapshots the newest wins.
             files.getLast()
                     .load(shard.cache(), ageMax)
@@ -204,19 +245,22 @@ public final class CacheCluster {
         return files;
     }
 
-    /** For a warm start. Called after the cache's thread has stopped. */
+    /** Completes the files. Called after the cache's thread has stopped. */
     public void save() {
-        for (int i = 0; cluster != null && i < cluster.snapshots.size(); i++) {
-            if (cluster.shards.get(i).isWorthSaving()) {
-                cluster.snapshots.get(i).save(caches.get(i));
-            }
+        if (cluster != null) {
+            cluster.save.run();
         }
+    }
+
+    /** Only a persistent cache is backed up. */
+    public Optional<BackupSource> backupSource() {
+        return cluster == null ? Optional.empty() : cluster.backup;
     }
 
     /** For any thread. */
     public Lag lag() {
-        List<LocalShard> shards = cluster == null ? List.of() : cluster.shards;
-        return shards.stream().map(LocalShard::lag).reduce(new Lag(0, 0, 0), Lag::plus);
+        List<ShardRole> shards = cluster == null ? List.of() : cluster.shards;
+        return shards.stream().map(ShardRole::lag).reduce(new Lag(0, 0, 0), Lag::plus);
     }
 
     /** The topology as reported to clients. */

@@ -13,8 +13,8 @@ import meridian.net.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in one shard: primary, replica, or none. Used by the cache's thread. */
-final class LocalShard {
+/** A shard without persistence. */
+final class LocalShard implements ShardRole {
     private static final Logger LOG = LoggerFactory.getLogger(LocalShard.class);
 
     private final int number;
@@ -47,7 +47,8 @@ final class LocalShard {
         cache.write(replicas);
     }
 
-    Cache cache() {
+    @Override
+    public Cache cache() {
         return cache;
     }
 
@@ -55,12 +56,13 @@ final class LocalShard {
         return follower;
     }
 
-    /** Its primary; empty during a handover. */
-    Optional<NodeId> primary() {
+    @Override
+    public Optional<NodeId> primary() {
         return primary;
     }
 
-    boolean isOwn() {
+    @Override
+    public boolean isOwn() {
         return primary.filter(self::equals).isPresent();
     }
 
@@ -68,13 +70,8 @@ final class LocalShard {
         return now.owner().equals(self.name());
     }
 
-    /**
-     * Called several times a second, and on each change.
-     *
-     * @param connected whether this node knows a leader of the store; otherwise others may have taken over its shards
-     * @param elsewhere the shard's primaries in other regions
-     */
-    void poll(ShardMap.Shard next, boolean connected, Map<String, NodeId> elsewhere) {
+    @Override
+    public void poll(ShardMap.Shard next, boolean connected, Map<String, NodeId> elsewhere) {
         boolean moved = next.term() != now.term();
         if (moved && isMine()) {
             follower.inherit(now.term(), replicas.position());
@@ -115,8 +112,8 @@ final class LocalShard {
         }
     }
 
-    /** Whether this node, as primary or replica, has nothing left to copy. */
-    boolean isInSync() {
+    @Override
+    public boolean isInSync() {
         return now.successor().isEmpty()
                 && (isMine()
                         ? replicas.replicas() >= now.replicas().size()
@@ -129,7 +126,8 @@ final class LocalShard {
                 .orElseGet(RegionSync::refusal);
     }
 
-    CacheCluster.Lag lag() {
+    @Override
+    public CacheCluster.Lag lag() {
         RegionSync.Stats regions = sync.map(RegionSync::metrics).orElseGet(() -> new RegionSync.Stats(0, 0));
         return new CacheCluster.Lag(replicas.unconfirmedWrites(), regions.backlog(), regions.forgotten());
     }
@@ -141,7 +139,8 @@ final class LocalShard {
         return holding().whole() && (hasKeys || replicas.position() > positionAtTakeover);
     }
 
-    ShardMap.Holding holding() {
+    @Override
+    public ShardMap.Holding holding() {
         if (!isMine()) {
             return follower.holding();
         }

@@ -61,6 +61,14 @@ final class Replies {
         return number(replies.stream().mapToLong(Replies::number).min().orElse(0));
     }
 
+    /** The minimum of each element of arrays with two numbers. */
+    static ByteBuf leastOfPairs(List<ByteBuf> replies) {
+        replies.forEach(Replies::skipLine);
+        ByteBuf first = least(replies);
+        replies.forEach(Replies::skipLine);
+        return Unpooled.wrappedBuffer(text("*2"), first, least(replies));
+    }
+
     private static long number(ByteBuf reply) {
         return ReplyReader.number(reply, reply.readerIndex() + 1);
     }

@@ -63,7 +63,9 @@ sealed interface Route {
             case "dbsize" -> everywhere(args, shards, Replies::sum);
             case "keys" -> everywhere(args, shards, Replies::joined);
             case "wait" -> everywhere(args, shards, Replies::least);
-            case "flushall", "flushdb", "swapdb", "script", "config" -> everywhere(args, shards, Replies::first);
+            case "waitaof" -> everywhere(args, shards, Replies::leastOfPairs);
+            case "flushall", "bgrewriteaof", "flushdb", "swapdb", "script", "config" ->
+                everywhere(args, shards, Replies::first);
             case "randomkey" ->
                 new Several(
                         IntStream.range(0, shards)

@@ -2,6 +2,8 @@ package meridian.cache.cluster;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.Future;
 import meridian.access.Caller;
 import meridian.cache.engine.Cache;
@@ -20,6 +22,9 @@ public final class Session implements ClientHandler, Client.Outlet {
 
     private static final int ROOM = 2 << 10;
 
+    /** A client with more uncommitted output is not read from. */
+    private static final int HELD_MAX = 16 * ROOM;
+
     /** The memory of an empty session. */
     private static final int BASE_BYTES = ROOM + (1 << 10);
 
@@ -32,7 +37,13 @@ public final class Session implements ClientHandler, Client.Outlet {
     private final InputBuffer incoming = new InputBuffer();
     private final ClientMemory.Account account;
     private final int repliesMax;
+
+    /** Output that waits until the writes before it are committed. */
+    private final Deque<ByteBuf> held = new ArrayDeque<>(0);
+
+    private long heldBytes;
     private ByteBuf outgoing;
+    private long holds;
     private boolean running;
     private boolean ended;
 
@@ -101,7 +112,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         running = true;
         try {
             cache.tick();
-            while (!ended && !client.isClosing() && !cache.isWaiting(client) && line.isReady()) {
+            while (!ended && !client.isClosing() && mayContinue()) {
                 byte[][] args = decoder.next(incoming.bytes(), cache.isUnauthenticated(client));
                 if (args == null) {
                     break;
@@ -128,8 +139,16 @@ public final class Session implements ClientHandler, Client.Outlet {
         }
         cache.flush();
         incoming.trim();
-        account.update(BASE_BYTES + incoming.heldBytes() + decoder.heldBytes() + client.heldBytes());
-        line.listen(!ended && !cache.isWaiting(client) && line.isReady());
+        updateAccount();
+        line.listen(!ended && mayContinue());
+    }
+
+    private void updateAccount() {
+        account.update(BASE_BYTES + heldBytes + incoming.heldBytes() + decoder.heldBytes() + client.heldBytes());
+    }
+
+    private boolean mayContinue() {
+        return heldBytes <= HELD_MAX && !cache.isWaiting(client) && line.isReady();
     }
 
     @Override
@@ -142,6 +161,8 @@ public final class Session implements ClientHandler, Client.Outlet {
             decoder.release();
             incoming.release();
             outgoing.release();
+            held.forEach(ByteBuf::release);
+            held.clear();
         }
     }
 
@@ -165,10 +186,41 @@ public final class Session implements ClientHandler, Client.Outlet {
             outgoing = fresh();
             client.renew();
             cache.counts().transferred(0, full.readableBytes());
-            line.send(full);
+            if (held.isEmpty() && !cache.persistence().holdsReplies()) {
+                line.send(full);
+            } else {
+                hold(full);
+            }
         }
-        if (client.isClosing()) {
+        if (client.isClosing() && held.isEmpty()) {
             line.close();
+        }
+    }
+
+    private void hold(ByteBuf output) {
+        held.add(output);
+        heldBytes += output.capacity();
+        long number = holds++;
+        cache.persistence().afterCommit(() -> release(number));
+        if (!running && heldBytes > HELD_MAX) {
+            // Pushed messages count towards the client's memory too.
+            line.later(0, this::updateAccount);
+        }
+    }
+
+    private void release(long number) {
+        // Earlier output is still here if its primary has stepped down.
+        if (ended || number != holds - held.size()) {
+            return;
+        }
+        boolean paused = heldBytes > HELD_MAX;
+        ByteBuf output = held.remove();
+        heldBytes -= output.capacity();
+        line.send(output);
+        if (client.isClosing() && held.isEmpty()) {
+            line.close();
+        } else if (paused) {
+            resume();
         }
     }
 

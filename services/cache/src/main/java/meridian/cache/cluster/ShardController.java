@@ -3,6 +3,7 @@ package meridian.cache.cluster;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
@@ -35,6 +37,10 @@ import meridian.store.Store;
  */
 final class ShardController {
     private static final Service SERVICE = new Service(53, "cache-placement", Service.Lane.URGENT);
+
+    /** Nodes with and without persistence never share a map. */
+    private static final Service PERSISTENT = Service.named("cache-persistent-placement", Service.Lane.URGENT);
+
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /** Longer than an isolated node keeps serving. */
@@ -67,9 +73,10 @@ final class ShardController {
     /** The region whose map applies here; empty if all regions share one. */
     private final String region;
 
+    private final boolean persistent;
     private final String place;
     private final BooleanSupplier ready;
-    private final List<LocalShard> shards;
+    private final List<ShardRole> shards;
     private final Map<NodeId, LastReport> received = new HashMap<>();
     private final Set<NodeId> requested = new HashSet<>();
     private final Map<String, ShardMap> maps = new TreeMap<>();
@@ -94,7 +101,7 @@ final class ShardController {
     /** @param report empty if the node does not take part */
     private record LastReport(long when, String region, Optional<Report> report) {}
 
-    ShardController(CacheCluster.Surroundings node, CacheCluster.Layout layout, List<LocalShard> shards) {
+    ShardController(CacheCluster.Surroundings node, CacheCluster.Layout layout, List<ShardRole> shards) {
         this.store = node.store();
         this.cluster = node.cluster();
         this.links = node.links();
@@ -105,6 +112,7 @@ final class ShardController {
         this.region = layout.regions().areApart() ? layout.region() : "";
         this.place = layout.address().toString();
         this.shards = shards;
+        this.persistent = shards.getFirst() instanceof PersistentRole;
 
         this.leaderSeen = ticker.nanos();
         this.lastContact = leaderSeen - UNPOLLED_MAX.toNanos();
@@ -112,7 +120,7 @@ final class ShardController {
 
     /** @param inUse is called when another node shows that the cache is in use */
     void start(Runnable inUse) {
-        links.serve(SERVICE, (_, message) -> {
+        links.serve(persistent ? PERSISTENT : SERVICE, (_, message) -> {
             CompletableFuture<byte[]> response = new CompletableFuture<>();
             loop.execute(() -> {
                 lastContact = ticker.nanos();
@@ -242,8 +250,12 @@ final class ShardController {
             }
         }
         apply();
+        shards.forEach(shard -> shard.tick(all, replicas()));
         applied = Optional.of(map());
-        health = assess(all);
+        health = shards.stream()
+                .flatMap(shard -> shard.problem().stream())
+                .max(Comparator.comparing(CacheCluster.Health::state))
+                .orElseGet(() -> assess(all));
     }
 
     CacheCluster.Health health() {
@@ -254,8 +266,9 @@ final class ShardController {
         Set<NodeId> staying = cluster.nodes(member -> !member.draining());
         return applied.stream()
                 .filter(map -> staying.stream().map(NodeId::name).anyMatch(map.places()::containsKey))
-                .flatMap(map -> map.shards().stream())
-                .filter(shard -> shard.isOn(node.name()))
+                .flatMapToInt(map -> IntStream.range(0, shards.size())
+                        .filter(i -> map.shards().get(i).isOn(node.name())
+                                || shards.get(i).needs(node)))
                 .count();
     }
 
@@ -281,7 +294,7 @@ final class ShardController {
                 return new CacheCluster.Health(ComponentStatus.State.DEGRADED, "a replica is missing");
             }
         }
-        return shards.stream().allMatch(LocalShard::isInSync)
+        return shards.stream().allMatch(ShardRole::isInSync)
                 ? CacheCluster.Health.READY
                 : new CacheCluster.Health(ComponentStatus.State.SYNCING, "copying keys");
     }
@@ -310,7 +323,7 @@ final class ShardController {
     private void request(NodeId node) {
         if (requested.add(node)) {
 
-            links.call(node, SERVICE, withRegions(writeShared()), TIMEOUT)
+            links.call(node, persistent ? PERSISTENT : SERVICE, withRegions(writeShared()), TIMEOUT)
                     .whenComplete((response, failure) -> loop.execute(() -> {
                         requested.remove(node);
                         if (failure == null && term > 0) {
@@ -386,15 +399,18 @@ final class ShardController {
     // This node's report to the leader.
 
     private Report report() {
-        return new Report(place, shards.stream().map(LocalShard::holding).toList());
+        return new Report(place, shards.stream().map(ShardRole::holding).toList());
     }
 
     private byte[] describe() {
         ByteWriter out = writeShared();
         out.bool(ready.getAsBoolean()).text(place).varint(shards.size());
-        for (LocalShard shard : shards) {
+        for (ShardRole shard : shards) {
             Holding has = shard.holding();
             out.bool(has.whole()).varint(has.term()).varint(has.number()).bool(has.released());
+            if (persistent) {
+                out.varint(has.epoch()).bool(has.behind());
+            }
         }
         return withRegions(out);
     }
@@ -405,7 +421,13 @@ final class ShardController {
         String theirPlace = in.text();
         List<Holding> holdings = new ArrayList<>();
         for (int left = in.count(); left > 0; left--) {
-            holdings.add(new Holding(in.bool(), in.varint(), in.varint(), in.bool()));
+            holdings.add(new Holding(
+                    in.bool(),
+                    in.varint(),
+                    in.varint(),
+                    in.bool(),
+                    persistent ? in.varint() : 0,
+                    persistent && in.bool()));
         }
         String theirRegion = takeRegions(in);
         received.put(

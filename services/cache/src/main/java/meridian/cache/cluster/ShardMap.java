@@ -67,8 +67,18 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
      *
      * @param whole whether it is complete for that term's primary
      * @param released whether it has handed the shard over to its in-sync successor
+     * @param epoch of a persistent copy; otherwise 0
+     * @param behind whether it cannot become the primary of a persistent shard, because another copy is newer
      */
-    record Holding(boolean whole, long term, long number, boolean released) {}
+    record Holding(boolean whole, long term, long number, boolean released, long epoch, boolean behind) {
+        Holding(boolean whole, long term, long number, boolean released) {
+            this(whole, term, number, released, 0, false);
+        }
+
+        private long generation() {
+            return epoch > 0 ? epoch : term;
+        }
+    }
 
     static ShardMap empty(int shards) {
         return new ShardMap(
@@ -149,15 +159,17 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             for (int i = 0; i < after.size(); i++) {
                 int shard = i;
                 Shard now = after.get(i);
-                if (!mayServe(now.owner())) {
+                if (!mayServe(now.owner())
+                        || holding(now.owner(), i).filter(Holding::behind).isPresent()) {
                     Comparator<String> knowledge = Comparator.comparing(
                             node -> holding(node, shard).orElseThrow(),
                             Comparator.comparing(Holding::whole)
-                                    .thenComparingLong(Holding::term)
+                                    .thenComparingLong(Holding::generation)
                                     .thenComparingLong(Holding::number));
                     alive.keySet().stream()
                             .sorted()
                             .max(knowledge.thenComparingLong(node -> -owned(node)))
+                            .filter(best -> !best.equals(now.owner()))
                             // Better a moment later than empty.
                             .filter(best -> holding(best, shard).orElseThrow().whole()
                                     || now.replicas().stream().noneMatch(silent::contains))

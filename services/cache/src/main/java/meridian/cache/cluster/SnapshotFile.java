@@ -10,6 +10,7 @@ import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * Snapshot of a shard, from a clean stop to the next start: blocks with lengths and checksums. The first has the
  * timestamp, the last is empty. It is read only once, so that no later crash restores stale values.
  */
-record SnapshotFile(Disk disk, Path file) {
+record SnapshotFile(Disk disk, Encryption encryption, Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
     private static final int BLOCK = 1 << 20;
     private static final int HEADER = 2 * Integer.BYTES;
@@ -41,7 +42,7 @@ record SnapshotFile(Disk disk, Path file) {
         }
     }
 
-    private static void save(Database database, Disk.Appender out) {
+    private void save(Database database, Disk.Appender out) {
         Keyspace keys = database.keys();
         long cursor = 0;
         do {
@@ -58,8 +59,8 @@ record SnapshotFile(Disk disk, Path file) {
         } while (cursor != 0);
     }
 
-    private static void write(ByteWriter block, Disk.Appender out) {
-        byte[] bytes = block.toArray();
+    private void write(ByteWriter block, Disk.Appender out) {
+        byte[] bytes = encryption.encrypt(block.toArray());
         out.write(ByteBuffer.allocate(HEADER)
                 .putInt(bytes.length)
                 .putInt(checksum(bytes))
@@ -85,13 +86,13 @@ record SnapshotFile(Disk disk, Path file) {
                 LOG.info("{} is older than cache.warm-start allows", file);
                 return OptionalLong.empty();
             }
-            long offset = (long) HEADER + block.length;
+            long offset = storedBytes(block);
             for (block = read(offset); block.length > 0; block = read(offset)) {
                 load(new ByteReader(block), cache);
-                offset += HEADER + block.length;
+                offset += storedBytes(block);
             }
             return OptionalLong.of(written);
-        } catch (UncheckedIOException | ByteReader.Malformed e) {
+        } catch (UncheckedIOException | ByteReader.Malformed | Encryption.InvalidRecord e) {
             LOG.warn("{} is not used: {}", file, e.getMessage());
             cache.databases().forEach(Database::clear);
             return OptionalLong.empty();
@@ -106,6 +107,10 @@ record SnapshotFile(Disk disk, Path file) {
         }
     }
 
+    private long storedBytes(byte[] block) {
+        return (long) HEADER + block.length + (encryption.isEnabled() ? Encryption.OVERHEAD : 0);
+    }
+
     private byte[] read(long offset) {
         ByteBuffer header = ByteBuffer.wrap(disk.read(file, offset, HEADER));
         int length = header.remaining() < HEADER ? -1 : header.getInt();
@@ -116,6 +121,6 @@ record SnapshotFile(Disk disk, Path file) {
         if (checksum(block) != header.getInt()) {
             throw new ByteReader.Malformed("a checksum is wrong");
         }
-        return block;
+        return encryption.decrypt(block);
     }
 }

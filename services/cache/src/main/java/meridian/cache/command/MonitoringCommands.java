@@ -15,6 +15,7 @@ import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
+import meridian.cache.engine.Persistence;
 import meridian.cache.engine.PubSub;
 import meridian.cache.engine.Reply;
 import meridian.cache.engine.SlowLog;
@@ -102,7 +103,7 @@ final class MonitoringCommands {
                         "used_memory_dataset:" + cache.usedBytes(),
                         "maxmemory:" + cache.settings().memory(),
                         "maxmemory_policy:" + cache.settings().eviction().word()));
-        sections.put("Persistence", () -> Stream.of("loading:0", "rdb_bgsave_in_progress:0", "aof_enabled:0"));
+        sections.put("Persistence", () -> persistence(cache.persistence()));
         sections.put("Stats", () -> stats(cache, cache.counts()));
         sections.put(
                 "Replication",
@@ -124,6 +125,15 @@ final class MonitoringCommands {
                         .map(each -> "db" + each.number() + ":keys="
                                 + each.keys().size() + ",expires=" + each.keys().ending() + ",avg_ttl=0"));
         return sections;
+    }
+
+    private static Stream<String> persistence(Persistence persistence) {
+        return Stream.concat(
+                Stream.of(
+                        "loading:" + (persistence.isLoading() ? 1 : 0),
+                        "rdb_bgsave_in_progress:0",
+                        "aof_enabled:" + (persistence.isEnabled() ? 1 : 0)),
+                persistence.info().stream());
     }
 
     private static Stream<String> stats(Cache cache, CacheStats counts) {

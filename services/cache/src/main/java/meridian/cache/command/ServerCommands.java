@@ -20,6 +20,7 @@ import meridian.cache.engine.Database;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Numbers;
 import meridian.cache.engine.Pattern;
+import meridian.cache.engine.Persistence;
 import meridian.cache.engine.Reply;
 import meridian.cache.engine.Settings;
 import meridian.cache.engine.SlowLog;
@@ -100,6 +101,17 @@ final class ServerCommands {
                         call.awaitReplicas((int) Math.min(replicas, Integer.MAX_VALUE), millis);
                     },
                     Flag.NOSCRIPT),
+            OF.other("waitaof", 4, "Waits until earlier writes are fsynced.", ServerCommands::waitAof, Flag.NOSCRIPT),
+            OF.other(
+                    "bgrewriteaof",
+                    1,
+                    "Rewrites the append-only file.",
+                    call -> {
+                        call.cache().persistence().rewrite();
+                        call.reply().simple("Background append only file rewriting started");
+                    },
+                    Flag.ADMIN,
+                    Flag.NOSCRIPT),
             new Command(
                     "memory",
                     Command.Group.SERVER,
@@ -141,11 +153,29 @@ final class ServerCommands {
         return call.cache().database((int) number);
     }
 
+    private static void waitAof(Call call) {
+        Persistence.Fsynced wanted = new Persistence.Fsynced(call.number(1), call.number(2));
+        long millis = call.number(3, "ERR timeout is not an integer or out of range");
+        if (wanted.local() < 0 || wanted.local() > 1) {
+            throw new CommandError("ERR value is out of range, value must between 0 and 1");
+        }
+        if (wanted.replicas() < 0) {
+            throw new CommandError("ERR value is out of range, must be positive");
+        }
+        if (millis < 0) {
+            throw new CommandError("ERR timeout is negative");
+        }
+        if (wanted.local() > 0 && !call.cache().persistence().isEnabled()) {
+            throw new CommandError("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
+        }
+        call.awaitFsync(wanted, millis);
+    }
+
     // CONFIG.
 
     private static Map<String, String> settings(Cache cache) {
         Settings settings = cache.settings();
-        return new TreeMap<>(Map.of(
+        Map<String, String> all = new TreeMap<>(Map.of(
                 "maxmemory",
                 Long.toString(settings.memory()),
                 "maxmemory-policy",
@@ -157,7 +187,7 @@ final class ServerCommands {
                 "save",
                 "",
                 "appendonly",
-                "no",
+                cache.persistence().isEnabled() ? "yes" : "no",
                 "timeout",
                 "0",
                 "cluster-enabled",
@@ -166,6 +196,8 @@ final class ServerCommands {
                 Long.toString(cache.slowLog().thresholdMicros()),
                 "slowlog-max-len",
                 Integer.toString(cache.slowLog().length())));
+        all.put("appendfsync", cache.persistence().mode() == Persistence.Mode.ALWAYS ? "always" : "everysec");
+        return all;
     }
 
     private static void config(Call call) {

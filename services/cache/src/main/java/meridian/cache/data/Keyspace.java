@@ -59,6 +59,7 @@ public final class Keyspace {
     private final Deque<Integer> freeSlabs = new ArrayDeque<>();
     private final List<@Nullable Object> objects = new ArrayList<>();
     private final Deque<Integer> freeObjects = new ArrayDeque<>();
+    final List<KeyspaceSnapshot> snapshots = new ArrayList<>();
     private int[] live = new int[4];
     private int current = -1;
     private int used = SLAB_BYTES;
@@ -219,7 +220,11 @@ public final class Keyspace {
     public long find(byte[] key) {
         int hash = Hashing.hash(key);
         int slot = index.slot(key, hash);
-        return slot < 0 ? NONE : index.address(hash, slot);
+        long address = slot < 0 ? NONE : index.address(hash, slot);
+        for (int i = 0; i < snapshots.size(); i++) {
+            snapshots.get(i).beforeAccess(key, address);
+        }
+        return address;
     }
 
     public byte[] key(long address) {
@@ -338,6 +343,10 @@ public final class Keyspace {
     }
 
     private void save(byte[] key) {
+        if (!snapshots.isEmpty()) {
+            // They visit the entry before it changes.
+            find(key);
+        }
         if (!UndoLog.isRecording()) {
             return;
         }

@@ -1,6 +1,7 @@
 package meridian.cache.data;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -32,6 +33,29 @@ public final class ValueCodec {
             case Stream stream -> write(stream, out);
         }
         return out.toArray();
+    }
+
+    /** The same value with its members in order. Otherwise their order differs between processes. */
+    public static byte[] sorted(byte[] packed) {
+        ByteReader in = new ByteReader(packed);
+        Type type = Type.of(in.u8()).orElseThrow();
+        if (type != Type.SET && type != Type.HASH && type != Type.ZSET) {
+            return packed;
+        }
+        List<byte[]> members = in.list(() -> {
+            int start = in.position();
+            in.byteArray();
+            if (type == Type.HASH) {
+                in.byteArray();
+                in.varint();
+            } else if (type == Type.ZSET) {
+                in.u64();
+            }
+            return Arrays.copyOfRange(packed, start, in.position());
+        });
+        ByteWriter out = new ByteWriter(packed.length).u8(type.number());
+        return out.list(members.stream().sorted(Arrays::compare).toList(), out::raw)
+                .toArray();
     }
 
     private static void write(StreamId id, ByteWriter out) {
@@ -73,7 +97,7 @@ public final class ValueCodec {
         ByteReader in = new ByteReader(packed);
         Type type = Type.of(in.u8()).orElseThrow(() -> new ByteReader.Malformed("there is no such type"));
         if (type == Type.STRING) {
-            target.text(java.util.Arrays.copyOfRange(packed, in.position(), packed.length));
+            target.text(Arrays.copyOfRange(packed, in.position(), packed.length));
             return;
         }
         int size = in.count();

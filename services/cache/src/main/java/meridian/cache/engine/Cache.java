@@ -62,6 +62,8 @@ public final class Cache {
     private BiConsumer<byte[], byte[]> broadcast = (_, _) -> {};
     private @Nullable Client acting;
     private ReplicationFeed journal = ReplicationFeed.NONE;
+    private final Admission admission = new Admission(this);
+    private Persistence persistence = Persistence.NONE;
     private Topology topology = new Topology.Alone(0, 1);
 
     public Cache(CommandTable commands, Settings settings, AccessRules rules, Clock clock, Randomness randomness) {
@@ -86,6 +88,14 @@ public final class Cache {
     /** Sets the receiver of all further changes. */
     public void write(ReplicationFeed next) {
         journal = next;
+    }
+
+    public void persist(Persistence next) {
+        persistence = next;
+    }
+
+    public Persistence persistence() {
+        return persistence;
     }
 
     /** Sets the topology. */
@@ -288,6 +298,7 @@ public final class Cache {
         if (problem.isEmpty() && command != null) {
             problem = rules.refusal(client, command, args);
             counts.refused += problem.isPresent() ? 1 : 0;
+            problem = problem.isPresent() ? problem : admission.refusalOnArrival(client, command);
         }
         if (problem.isPresent()) {
             client.reply().error(problem.get());
@@ -336,9 +347,7 @@ public final class Cache {
             if (writes && frame.isClients()) {
                 listener.admit(command);
             }
-            if (command.is(Flag.DENYOOM) && frame.isClients() && !freeCapacity()) {
-                throw new CommandError("OOM command not allowed when used memory > 'maxmemory'.");
-            }
+            admission.require(command, frame, writes);
             Call call = new Call(this, client, command, args, reply, frame);
             execute(call, command, frame);
             if (writes && frame != Call.Frame.REPEAT && reply.isGoodSince(length)) {

@@ -82,7 +82,8 @@ public final class Call {
 
     /** One value must not take most of the cache's memory. */
     public void requireCapacity(long bytes) {
-        if (bytes > cache.settings().memory() / 2) {
+        // The limit may have been higher when a replayed command was accepted.
+        if (frame != Frame.REPEAT && bytes > cache.settings().memory() / 2) {
             throw new CommandError("ERR string exceeds maximum allowed size (half of the cache's memory)");
         }
     }
@@ -112,6 +113,27 @@ public final class Call {
         Runnable cancel = cache.journal().await(replicas, having -> goOn.accept(response -> response.number(having)));
         cache.waiting().atEnd(client, cancel);
         limitWaiting(millis, () -> goOn.accept(response -> response.number(cache.replicas())));
+    }
+
+    /** Replies with the number of copies that have fsynced all earlier writes, once there are this many. */
+    public void awaitFsync(Persistence.Fsynced wanted, long millis) {
+        Supplier<Persistence.Fsynced> fsynced = cache.persistence().fsynced();
+        Consumer<Reply> counts = response -> {
+            response.array(2);
+            response.number(fsynced.get().local());
+            response.number(fsynced.get().replicas());
+        };
+        if (frame != Frame.OWN || fsynced.get().covers(wanted)) {
+            counts.accept(reply);
+            return;
+        }
+        Consumer<Consumer<Reply>> resume = cache.pause(client);
+        cache.waiting().atEnd(client, cache.persistence().watchFsyncs(() -> {
+            if (fsynced.get().covers(wanted)) {
+                resume.accept(counts);
+            }
+        }));
+        limitWaiting(millis, () -> resume.accept(counts));
     }
 
     /** @param millis 0 for no limit */
@@ -192,6 +214,10 @@ public final class Call {
         C found = db().collection(key, type);
         if (found instanceof ByteHash hash && !hash.expire(cache.now()).isEmpty()) {
             settle(key, hash, Event.HASH, "hexpired");
+            if (hash.isEmpty()) {
+                // Reads are not replicated, and a later write may depend on the key being absent.
+                cache.wroteRemoval(db(), key);
+            }
             return hash.isEmpty() ? null : found;
         }
         return found;

@@ -16,10 +16,10 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 
 /** The visible contents of a cache, for comparison. */
-final class Contents {
+public final class Contents {
     private Contents() {}
 
-    static Map<String, String> of(Cache cache) {
+    public static Map<String, String> of(Cache cache) {
         Map<String, String> contents = new TreeMap<>();
         for (Database database : cache.databases()) {
             database.keys().scan(0, Integer.MAX_VALUE, address -> {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import meridian.base.Encryption;
 import meridian.base.Machine;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
@@ -37,7 +38,7 @@ class SnapshotFileTest {
             before.apply(before.database(0), "set", "k" + i, "x".repeat(1000), "ex", 100);
         }
         before.apply(before.database(15), "hset", "h", "f", "v");
-        SnapshotFile snapshot = new SnapshotFile(Machine.disk(), folder.resolve("shard"));
+        SnapshotFile snapshot = new SnapshotFile(Machine.disk(), Encryption.NONE, folder.resolve("shard"));
         snapshot.save(before);
 
         Cache after = cache(2000);

@@ -1,0 +1,47 @@
+package meridian.cache.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.base.NodeId;
+import meridian.cache.engine.Cache;
+import meridian.cluster.ClusterMember;
+
+/** This node's part in one shard: primary, replica, or none. Used by the cache's thread. */
+sealed interface ShardRole permits LocalShard, PersistentRole {
+    Cache cache();
+
+    /** Its primary; empty during a handover. */
+    Optional<NodeId> primary();
+
+    boolean isOwn();
+
+    /**
+     * Called several times a second, and on each change.
+     *
+     * @param connected whether this node knows a leader of the store; otherwise others may have taken over its shards
+     * @param elsewhere the shard's primaries in other regions
+     */
+    void poll(ShardMap.Shard next, boolean connected, Map<String, NodeId> elsewhere);
+
+    /** Called ten times a second. */
+    default void tick(List<ClusterMember> members, int replicas) {}
+
+    /** Whether this node, as primary or replica, has nothing left to copy. */
+    boolean isInSync();
+
+    /** Why it accepts no writes, beyond what the map shows. */
+    default Optional<CacheCluster.Health> problem() {
+        return Optional.empty();
+    }
+
+    /** Whether it depends on a node, even if the map no longer lists it. For any thread. */
+    default boolean needs(NodeId node) {
+        return false;
+    }
+
+    /** For any thread. */
+    CacheCluster.Lag lag();
+
+    ShardMap.Holding holding();
+}

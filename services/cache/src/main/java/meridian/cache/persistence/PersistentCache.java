@@ -1,0 +1,212 @@
+package meridian.cache.persistence;
+
+import io.netty.channel.EventLoop;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
+import meridian.base.Disk;
+import meridian.base.NodeId;
+import meridian.base.Randomness;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.Persistence;
+import meridian.cluster.JsonRow;
+import meridian.component.BackupSource;
+import meridian.component.DiskAlarm;
+import meridian.component.NodeContext;
+import meridian.component.PendingRestore;
+import meridian.net.Service;
+import meridian.server.Refusal;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The persistent shards of a node, connected to its disk, links and store. */
+public final class PersistentCache implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PersistentCache.class);
+    private static final String SUFFIX = ".aof";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int LINGER_MILLIS = 2;
+
+    /** For all shards together. */
+    private static final int BACKLOG_BYTES = 8 << 20;
+
+    private final NodeContext node;
+    private final Path folder;
+    private final EventLoop loop;
+    private final DiskAlarm diskAlarm;
+    private final PendingRestore restore;
+    private final List<PersistentShard> shards = new ArrayList<>();
+    private final ExecutorService writers = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("cache-aof").daemon().factory());
+
+    /** Loads the files. */
+    public PersistentCache(
+            NodeContext node, Path folder, EventLoop loop, List<Cache> caches, Persistence.Mode mode, long rewriteMin) {
+        this.node = node;
+        this.folder = folder;
+        this.loop = loop;
+        this.diskAlarm = node.diskAlarm();
+        this.restore = node.use(PendingRestore.class);
+        Disk disk = node.ports().disk();
+        disk.walk(folder).stream()
+                .filter(file -> !file.toString().endsWith(SUFFIX))
+                .forEach(disk::delete);
+        ShardCopy.Limits limits = new ShardCopy.Limits(rewriteMin, BACKLOG_BYTES / caches.size());
+        for (Cache cache : caches) {
+            String name = "shard-" + shards.size() + "-of-" + caches.size();
+            Host host = new Host(name);
+            PersistentShard shard =
+                    new PersistentShard(mode, new ShardCopy(cache, file(name + SUFFIX), host, limits), host);
+            shards.add(shard);
+            node.links()
+                    .serve(
+                            host.service,
+                            (from, message) -> CompletableFuture.supplyAsync(
+                                            () -> shard.receive(from.name(), message), loop)
+                                    .thenCompose(response -> response));
+        }
+    }
+
+    /** Refuses a configuration that would ignore existing data. */
+    public static void requireMatchingFiles(Disk disk, Path folder, Persistence.Mode mode, int shards) {
+        for (Path file : disk.list(folder)) {
+            boolean off = mode == Persistence.Mode.NONE;
+            if (file.toString().endsWith(SUFFIX) && (off || !file.toString().endsWith("-of-" + shards + SUFFIX))) {
+                throw new Refusal(
+                        (off ? "cache.persistence is none" : "cache.shards is " + shards) + ", but there is " + file
+                                + ": change the setting back, or delete that folder on all nodes to discard the cache's keys.");
+            }
+        }
+    }
+
+    private RecordFile file(String name) {
+        return new RecordFile(node.ports().disk(), node.encryption(), folder.resolve(name));
+    }
+
+    public List<PersistentShard> shards() {
+        return shards;
+    }
+
+    /** @param primaries by shard; for any thread */
+    public BackupSource backupSource(IntFunction<Optional<NodeId>> primaries) {
+        ShardTransfer transfer = new ShardTransfer(node, loop, shards, primaries);
+        Randomness randomness = node.ports().randomness();
+        return new CacheBackup(
+                transfer,
+                shards.size(),
+                () -> new EntrySorter(
+                        file("backup-" + Long.toHexString(randomness.nextLong())),
+                        randomness,
+                        this::hasSpace,
+                        EntrySorter.RUN_BYTES));
+    }
+
+    /** It may use half of the reserve, since a rewrite frees space. */
+    private boolean hasSpace(long bytes) {
+        return diskAlarm.reserve().half().available() > bytes;
+    }
+
+    /** Called after the cache's thread has stopped. */
+    @Override
+    public void close() {
+        shards.forEach(PersistentShard::close);
+        writers.shutdown();
+    }
+
+    private final class Host implements ShardHost {
+        private final Service service;
+        private final JsonRow<Quorum> row;
+
+        Host(String shard) {
+            service = Service.named("cache-log-" + shard, Service.Lane.BULK);
+            row = new JsonRow<>(node.state(), "quorum/" + shard, Quorum.class);
+        }
+
+        @Override
+        public String self() {
+            return node.links().self().name();
+        }
+
+        @Override
+        public Randomness randomness() {
+            return node.ports().randomness();
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            try {
+                loop.execute(task);
+            } catch (RejectedExecutionException e) {
+                LOG.trace("The cache's thread has stopped", e);
+            }
+        }
+
+        @Override
+        public void linger(Runnable task) {
+            loop.schedule(task, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void runBlocking(Runnable task) {
+            try {
+                writers.execute(task);
+            } catch (RejectedExecutionException e) {
+                LOG.trace("The cache's files are closed", e);
+            }
+        }
+
+        @Override
+        public CompletableFuture<byte[]> call(String peer, byte[] message) {
+            return node.links().call(new NodeId(peer), service, message, TIMEOUT);
+        }
+
+        @Override
+        public CompletableFuture<Quorum> readQuorum() {
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        node.state().catchUp();
+                        return row.get().orElse(Quorum.NEW);
+                    },
+                    Thread::startVirtualThread);
+        }
+
+        @Override
+        public CompletableFuture<Quorum> updateQuorum(UnaryOperator<Quorum> change) {
+            return CompletableFuture.supplyAsync(
+                    () -> node.state().transact(txn -> {
+                        Quorum next = change.apply(row.get(txn).orElse(Quorum.NEW));
+                        row.put(txn, next);
+                        return next;
+                    }),
+                    Thread::startVirtualThread);
+        }
+
+        @Override
+        public boolean hasDiskSpace(long bytes) {
+            return hasSpace(bytes);
+        }
+
+        @Override
+        public Optional<String> diskRefusal() {
+            return diskAlarm.wasRefusing() ? diskAlarm.refusal() : Optional.empty();
+        }
+
+        @Override
+        public boolean isRestoring() {
+            return restore.isPending();
+        }
+
+        @Override
+        public void fail(String what, Throwable cause) {
+            node.fail(what, cause);
+        }
+    }
+}

@@ -1,0 +1,322 @@
+package meridian.cache.persistence;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.Persistence;
+import meridian.cache.engine.ReplicationFeed;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This node's role in a persistent shard: replica, candidate or primary. The shard map only nominates a candidate; safety
+ * rests on the {@link Quorum} in the store. Used by the cache's thread.
+ */
+public final class PersistentShard implements Persistence {
+    static final int POLLS_PER_SECOND = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PersistentShard.class);
+    private static final int SILENT_POLLS_MAX = 5 * POLLS_PER_SECOND;
+
+    private final Mode mode;
+    private final ShardCopy copy;
+    private final ShardHost host;
+    private Runnable onChange = () -> {};
+    private @Nullable Election election;
+    private @Nullable Primary primary;
+
+    /** Lower ones are refused. Each epoch is in the store before it is used, so a restarted node reads it there. */
+    private long epoch;
+
+    private boolean knowsEpoch;
+    private boolean awaitsStore;
+    private long polls;
+    private long nextElection;
+
+    // As a replica.
+    private String servingPrimary = "";
+    private long lastMessage;
+    private long sequence;
+    private ByteWriter parts = new ByteWriter(0);
+
+    PersistentShard(Mode mode, ShardCopy copy, ShardHost host) {
+        this.mode = mode;
+        this.copy = copy;
+        this.host = host;
+        copy.load();
+        copy.cache().persist(this);
+    }
+
+    /** @param listener is called when {@link #isServing} may have changed */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    /** Called {@link #POLLS_PER_SECOND} times a second. */
+    public void poll(Assignment assignment) {
+        if (++polls % POLLS_PER_SECOND == 0 && polls - lastMessage <= SILENT_POLLS_MAX) {
+            // The primary may have failed before it asked for this.
+            copy.file().sync(() -> {});
+        }
+        if (!knowsEpoch) {
+            askStore(host::readQuorum, _ -> knowsEpoch = true);
+        } else if (!assignment.primary().equals(host.self())) {
+            stepDown();
+        } else if (primary == null) {
+            campaign(assignment);
+        }
+        if (primary != null) {
+            primary.poll(assignment);
+        }
+        if (primary != null) {
+            // Its poll may have resumed clients.
+            primary.seal();
+        }
+        copy.rewriteIfDue();
+    }
+
+    private void askStore(Supplier<CompletableFuture<Quorum>> request, Consumer<Quorum> then) {
+        if (!awaitsStore) {
+            awaitsStore = true;
+            request.get()
+                    .whenCompleteAsync(
+                            (row, failure) -> {
+                                awaitsStore = false;
+                                if (failure == null) {
+                                    observe(row.epoch());
+                                    then.accept(row);
+                                } else {
+                                    LOG.debug(
+                                            "Failed to access the voters of {}",
+                                            copy.file().path(),
+                                            failure);
+                                }
+                            },
+                            host);
+        }
+    }
+
+    private void campaign(Assignment assignment) {
+        if (election == null && polls >= nextElection) {
+            long known = Math.max(epoch, position().epoch());
+            askStore(
+                    () -> host.updateQuorum(row -> new Quorum(Math.max(known, row.epoch()) + 1, row.voters())), row -> {
+                        if (row.epoch() == epoch) {
+                            election = new Election(copy, host, row, this::observe);
+                        }
+                    });
+        } else if (election != null && election.poll(assignment.members())) {
+            if (copy.isPartial()) {
+                // The next poll checks what was loaded.
+                guarded(copy::load);
+            } else {
+                promote(election);
+            }
+        }
+    }
+
+    private void promote(Election won) {
+        if (!won.hasQuorum() && !host.isRestoring()) {
+            LOG.warn(
+                    "Most of the voters {} have no {}: continuing with the newest remaining copy",
+                    won.quorum().voters(),
+                    copy.file().path().getFileName());
+        }
+        election = null;
+        primary = new Primary(copy, host, won.quorum(), mode == Mode.ALWAYS, seen -> {
+            observe(seen);
+            onChange.run();
+        });
+        copy.cache().write(primary);
+    }
+
+    private void observe(long seen) {
+        if (seen > epoch) {
+            epoch = seen;
+            servingPrimary = "";
+            if (primary != null || election != null) {
+                // Its shard map is probably stale.
+                nextElection = polls + POLLS_PER_SECOND;
+            }
+            stepDown();
+        }
+    }
+
+    private void stepDown() {
+        election = null;
+        if (primary != null) {
+            primary.close();
+            primary = null;
+            copy.cache().write(ReplicationFeed.NONE);
+            onChange.run();
+        }
+    }
+
+    CompletableFuture<byte[]> receive(String from, byte[] bytes) {
+        Message message = Message.decode(bytes);
+        observe(message.epoch());
+        boolean accepted = knowsEpoch && message.epoch() == epoch && accept(message);
+        if (accepted) {
+            sequence = message.sequence();
+            servingPrimary = message.serving() ? from : "";
+            lastMessage = polls;
+        }
+        byte[] response = new Message.Response(
+                        accepted,
+                        epoch,
+                        position(),
+                        copy.isPartial(),
+                        corruption().isPresent())
+                .encode();
+        CompletableFuture<byte[]> done = new CompletableFuture<>();
+        if (message.kind() == Message.Kind.FSYNC || copy.file().isCongested()) {
+            copy.file().sync(() -> done.complete(response));
+        } else {
+            done.complete(response);
+        }
+        return done;
+    }
+
+    private boolean accept(Message message) {
+        boolean inSequence = message.sequence() == sequence + 1;
+        byte[] body = message.body().array();
+        return switch (message.kind()) {
+            case FENCE -> {
+                parts = new ByteWriter(0);
+                yield true;
+            }
+            case DELETE -> guarded(copy::delete);
+            case FULL -> inSequence && host.hasDiskSpace(new ByteReader(body).varint()) && guarded(copy::beginFullSync);
+            case PART -> inSequence && guarded(() -> parts.raw(body));
+            case BATCH, FSYNC -> inSequence && (body.length == 0 || guarded(() -> apply(body)));
+        };
+    }
+
+    private void apply(byte[] lastPart) {
+        Batch batch = Batch.decode(
+                parts.length() == 0 ? lastPart : parts.raw(lastPart).toArray());
+        parts = new ByteWriter(0);
+        copy.apply(batch);
+    }
+
+    /** After a failure the memory may not match the file. */
+    private boolean guarded(Runnable change) {
+        try {
+            change.run();
+            return true;
+        } catch (RuntimeException e) {
+            copy.beginFullSync();
+            host.fail("Failed to update the cache from " + copy.file().path() + " or its primary", e);
+            return false;
+        }
+    }
+
+    public Cache cache() {
+        return copy.cache();
+    }
+
+    public Position position() {
+        return copy.position();
+    }
+
+    /** Whether it is the primary, and a majority is in sync. Otherwise no command may run. */
+    public boolean isServing() {
+        return primary != null && primary.isServing();
+    }
+
+    /** Whether that node is the primary and commits writes. Only its replicas and the node itself know. */
+    public boolean isWritableOn(String node) {
+        return primary != null
+                ? primary.isWritable()
+                : node.equals(servingPrimary) && polls - lastMessage <= SILENT_POLLS_MAX;
+    }
+
+    /** Whether it has a complete copy from the latest primary. */
+    public boolean isCurrent() {
+        return !copy.isPartial() && epoch > 0 && position().epoch() == epoch;
+    }
+
+    /** Whether it is a candidate that cannot win, so that another one has to be nominated. */
+    public boolean isBehind() {
+        return election != null && election.isBehind();
+    }
+
+    public boolean canHandOverTo(String node) {
+        return primary != null && primary.hasAllWrites(node);
+    }
+
+    /** Only the primary knows; a candidate has to assume it. */
+    public boolean mayBeVoter(String node) {
+        return primary == null || primary.isVoter(node);
+    }
+
+    public long uncommittedWrites() {
+        return primary == null ? 0 : primary.uncommittedWrites();
+    }
+
+    public Optional<String> corruption() {
+        return copy.corruption();
+    }
+
+    @Override
+    public Mode mode() {
+        return mode;
+    }
+
+    @Override
+    public boolean isLoading() {
+        return host.isRestoring();
+    }
+
+    @Override
+    public Optional<String> diskRefusal() {
+        return host.diskRefusal();
+    }
+
+    @Override
+    public boolean holdsReplies() {
+        return primary == null || primary.holdsReplies();
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+        if (primary != null) {
+            primary.afterCommit(action);
+        }
+    }
+
+    @Override
+    public Supplier<Fsynced> fsynced() {
+        return Objects.requireNonNull(primary).fsynced();
+    }
+
+    @Override
+    public Runnable watchFsyncs(Runnable listener) {
+        return Objects.requireNonNull(primary).watch(true, listener);
+    }
+
+    @Override
+    public void rewrite() {
+        copy.requestRewrite();
+    }
+
+    @Override
+    public List<String> info() {
+        return copy.info();
+    }
+
+    /** Called after the cache's thread has stopped. */
+    void close() {
+        if (primary != null) {
+            primary.close();
+        }
+        copy.file().close();
+    }
+}

@@ -1,0 +1,218 @@
+package meridian.cache.persistence;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+import meridian.base.ByteReader;
+import meridian.base.Encryption;
+import meridian.base.Invariant;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.CommandError;
+import meridian.cache.engine.Database;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's data of a shard: in memory, in the file, and in the replication backlog. Used by the cache's thread. */
+final class ShardCopy {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardCopy.class);
+
+    private final Cache cache;
+    private final AppendOnlyFile file;
+    private final ShardHost host;
+    private final Limits limits;
+
+    /** The latest batches, by the position before each. */
+    private final SequencedMap<Position, Batch> backlog = new LinkedHashMap<>();
+
+    private long backlogBytes;
+
+    /** Of the file, including its queue. */
+    private Position position = Position.NONE;
+
+    /** During a full sync the memory has a part of the new data, while the file keeps the old. */
+    private boolean partial;
+
+    private Optional<String> corruption = Optional.empty();
+    private @Nullable Snapshot rewrite;
+    private boolean rewriting;
+    private boolean rewriteRequested;
+    private long rewrites;
+
+    /** In bytes, as Redis' {@code auto-aof-rewrite-min-size} and {@code repl-backlog-size}. */
+    record Limits(long rewriteMin, long backlog) {}
+
+    ShardCopy(Cache cache, RecordFile file, ShardHost host, Limits limits) {
+        this.cache = cache;
+        this.file = new AppendOnlyFile(file, host);
+        this.host = host;
+        this.limits = limits;
+    }
+
+    Cache cache() {
+        return cache;
+    }
+
+    AppendOnlyFile file() {
+        return file;
+    }
+
+    Position position() {
+        return position;
+    }
+
+    boolean isPartial() {
+        return partial;
+    }
+
+    Optional<String> corruption() {
+        return corruption;
+    }
+
+    /** Blocks. A corrupt file is kept until a full sync replaces it. */
+    void load() {
+        reset();
+        try {
+            file.load(batch -> {
+                batch.applyTo(cache);
+                if (!batch.partial()) {
+                    advance(batch);
+                }
+            });
+        } catch (ByteReader.Malformed | Encryption.InvalidRecord e) {
+            reset();
+            corruption = Optional.of(file.path() + " is corrupt (" + e.getMessage() + ")");
+            LOG.error("{}; waiting for a full sync from another node", corruption.get());
+        }
+        cache.tick();
+    }
+
+    private void reset() {
+        clearMemory();
+        position = Position.NONE;
+        partial = false;
+        corruption = Optional.empty();
+    }
+
+    private void clearMemory() {
+        cache.databases().forEach(Database::clear);
+        backlog.clear();
+        backlogBytes = 0;
+        rewrite = null;
+        rewriting = false;
+    }
+
+    void delete() {
+        reset();
+        file.delete();
+    }
+
+    void beginFullSync() {
+        clearMemory();
+        partial = true;
+        file.beginDraft();
+    }
+
+    /** Applies and logs a batch of the primary. */
+    void apply(Batch batch) {
+        batch.applyTo(cache);
+        if (!partial) {
+            append(batch);
+            return;
+        }
+        file.appendToDraft(batch);
+        if (!batch.partial()) {
+            partial = false;
+            position = batch.position();
+            corruption = Optional.empty();
+        }
+    }
+
+    /** Logs a batch whose commands have been executed. */
+    void append(Batch batch) {
+        Invariant.check(batch.position().index() == position.index() + 1, "batches are consecutive");
+        if (position.equals(Position.NONE)) {
+            file.beginDraft();
+            file.appendToDraft(batch);
+        } else {
+            file.append(batch);
+        }
+        if (rewrite != null) {
+            file.appendToDraft(rewrite.interleave(batch));
+        }
+        advance(batch);
+    }
+
+    private void advance(Batch batch) {
+        if (!position.equals(Position.NONE)) {
+            backlog.put(position, batch);
+            backlogBytes += batch.bytes();
+        }
+        while (backlogBytes > limits.backlog()) {
+            backlogBytes -= backlog.pollFirstEntry().getValue().bytes();
+        }
+        position = batch.position();
+    }
+
+    /** What a replica at that position lacks; empty if it needs a full sync. */
+    Optional<List<Batch>> since(Position from) {
+        List<Batch> missing = Stream.iterate(
+                        backlog.get(from), Objects::nonNull, batch -> backlog.get(batch.position()))
+                .toList();
+        return missing.isEmpty() && !from.equals(position) ? Optional.empty() : Optional.of(missing);
+    }
+
+    void requestRewrite() {
+        if (rewriting || rewriteRequested) {
+            throw new CommandError("ERR Background append only file rewriting already in progress");
+        }
+        if (!host.hasDiskSpace(cache.usedBytes())) {
+            throw new CommandError("ERR the disk has no space for rewriting the append only file");
+        }
+        rewriteRequested = true;
+    }
+
+    /** All executed commands must have been logged. */
+    void rewriteIfDue() {
+        boolean due = rewriteRequested || file.size() > Math.max(limits.rewriteMin(), 2 * file.baseSize());
+        if (due && !rewriting && !partial && !position.equals(Position.NONE) && host.hasDiskSpace(cache.usedBytes())) {
+            rewriteRequested = false;
+            rewriting = true;
+            rewrite = new Snapshot(cache);
+            file.beginDraft();
+            continueRewrite(rewrite);
+        }
+    }
+
+    private void continueRewrite(Snapshot snapshot) {
+        if (snapshot != rewrite) {
+            return;
+        }
+        Batch next = snapshot.next(position);
+        file.appendToDraft(next);
+        if (next.partial()) {
+            file.afterWrite(() -> continueRewrite(snapshot));
+        } else {
+            rewrite = null;
+            file.afterWrite(() -> {
+                rewriting = rewrite != null;
+                rewrites++;
+            });
+        }
+    }
+
+    List<String> info() {
+        return List.of(
+                "aof_rewrite_in_progress:" + (rewriting || rewriteRequested ? 1 : 0),
+                "aof_rewrite_scheduled:0",
+                "aof_rewrites:" + rewrites,
+                // An I/O error stops the node.
+                "aof_last_bgrewrite_status:ok",
+                "aof_last_write_status:" + (host.diskRefusal().isEmpty() ? "ok" : "err"),
+                "aof_current_size:" + file.size(),
+                "aof_base_size:" + file.baseSize());
+    }
+}

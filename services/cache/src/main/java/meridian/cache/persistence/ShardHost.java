@@ -1,0 +1,38 @@
+package meridian.cache.persistence;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import meridian.base.Randomness;
+
+/** What a persistent shard needs from its node. {@link #execute} runs a task on the cache's thread. */
+interface ShardHost extends Executor {
+    String self();
+
+    Randomness randomness();
+
+    /** As {@link #execute}, after the time for which writes are batched. */
+    void linger(Runnable task);
+
+    /** Runs file I/O on another thread. */
+    void runBlocking(Runnable task);
+
+    /** Calls the same shard on another node. */
+    CompletableFuture<byte[]> call(String node, byte[] message);
+
+    /** A linearizable read. */
+    CompletableFuture<Quorum> readQuorum();
+
+    /** An atomic update. Returns the new value; after a failure the outcome is unknown. */
+    CompletableFuture<Quorum> updateQuorum(UnaryOperator<Quorum> change);
+
+    boolean hasDiskSpace(long bytes);
+
+    Optional<String> diskRefusal();
+
+    boolean isRestoring();
+
+    /** Stops the node. */
+    void fail(String what, Throwable cause);
+}

@@ -1,0 +1,288 @@
+package meridian.cache.persistence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.cache.RandomCommands;
+import meridian.cache.cluster.Contents;
+import meridian.cache.engine.Persistence;
+import meridian.cache.persistence.SimulatedShard.Node;
+import meridian.testkit.SeededRandomness;
+import meridian.testkit.Seeds;
+import meridian.testkit.SimulatedDisk;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class PersistentShardTest {
+    private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");
+
+    private final SimulatedShard three = new SimulatedShard(1, Persistence.Mode.ALWAYS, "a", "b", "c");
+
+    @Test
+    void random_faults_lose_no_acknowledged_write() {
+        Seeds.forEach(
+                Seeds.of(3),
+                seed -> assertThat(lostWrites(seed, Persistence.Mode.ALWAYS)).isEmpty());
+    }
+
+    @Test
+    @Tag("long")
+    void many_random_faults_lose_no_acknowledged_write() {
+        Seeds.forEach(
+                Seeds.of(100),
+                seed -> assertThat(lostWrites(seed, Persistence.Mode.ALWAYS)).isEmpty());
+    }
+
+    @Test
+    void the_same_faults_lose_writes_with_everysec() {
+        assertThat(lostWrites(1, Persistence.Mode.EVERYSEC)).isNotEmpty();
+    }
+
+    /** Arbitrary and conflicting shard maps, partitions, crashes, power losses, and one lost disk. */
+    private static Set<String> lostWrites(long seed, Persistence.Mode mode) {
+        SeededRandomness random = new SeededRandomness(seed);
+        SimulatedShard five = new SimulatedShard(seed, mode, FIVE.toArray(String[]::new));
+        Set<String> acknowledged = new TreeSet<>();
+        five.elect("a", "b", "c");
+        int diskLoss = random.nextInt(3000);
+        for (int step = 0; step < 3000; step++) {
+            for (Node node : five.nodes.values()) {
+                String key = node.self() + step;
+                if (node.shard.isServing()) {
+                    node.request("incr", key).thenRun(() -> acknowledged.add("0/" + key));
+                }
+            }
+            five.run(random.nextInt(60));
+            five.poll();
+            injectFault(five, random);
+            if (step == diskLoss) {
+                five.loseDisk(random.pick(FIVE));
+            }
+        }
+        FIVE.forEach(five::losePower);
+        String newest = FIVE.stream()
+                .reduce((one, other) -> five.node(one)
+                                .shard
+                                .position()
+                                .isAfter(five.node(other).shard.position())
+                        ? one
+                        : other)
+                .orElseThrow();
+        Map<String, String> contents = Contents.of(five.elect(newest, FIVE.toArray(String[]::new)).cache);
+        five.nodes.values().forEach(node -> assertThat(Contents.of(node.cache)).isEqualTo(contents));
+        assertThat(acknowledged).isNotEmpty();
+        assertThat(Set.copyOf(contents.values())).as("each was applied once").hasSize(1);
+        acknowledged.removeAll(contents.keySet());
+        return acknowledged;
+    }
+
+    private static void injectFault(SimulatedShard five, SeededRandomness random) {
+        Node any = five.node(random.pick(FIVE));
+        switch (random.nextInt(200)) {
+            case 0 -> FIVE.forEach(five::losePower);
+            case 1, 2 -> five.losePower(any.self());
+            case 3 -> five.restart(any.self(), any.disk);
+            case 4, 5, 6, 7, 8, 9 -> any.cut = true;
+            case 10, 11, 12, 13, 14 -> five.nodes.values().forEach(node -> node.cut = false);
+            case 15, 16, 17, 18, 19, 20, 21, 22, 23, 24 ->
+                five.assign(any.self(), random.pick(FIVE), random.pick(FIVE));
+            default -> {}
+        }
+    }
+
+    @Test
+    void a_deposed_primary_acknowledges_nothing() {
+        Node old = three.elect("a", "b", "c");
+        old.cut = true;
+        three.assign("b", "a", "c");
+        CompletableFuture<String> write = old.request("set", "k", "v");
+        CompletableFuture<String> read = old.request("get", "k");
+        three.settle();
+        old.cut = false;
+        three.elect("b", "a", "c");
+
+        assertThat(write).isNotDone();
+        assertThat(read).isNotDone();
+        assertThat(Contents.of(old.cache)).isEmpty();
+    }
+
+    @Test
+    void a_voter_that_lost_its_disk_does_not_elect_a_stale_copy() {
+        three.elect("a", "b", "c");
+        three.node("c").cut = true;
+        CompletableFuture<String> write = three.node("a").request("set", "k", "v");
+        three.settle();
+        assertThat(write).isDone();
+
+        three.node("a").cut = true;
+        three.node("c").cut = false;
+        three.loseDisk("b");
+        three.assign("c", "b");
+        three.settle();
+
+        assertThat(three.node("c").shard.isServing()).isFalse();
+        three.node("a").cut = false;
+        three.elect("a", "b", "c");
+        assertThat(Contents.of(three.node("b").cache)).containsOnlyKeys("0/k");
+    }
+
+    @Test
+    void a_replaced_copy_is_deleted() {
+        SimulatedShard four = new SimulatedShard(1, Persistence.Mode.ALWAYS, "a", "b", "c", "d");
+        four.elect("a", "b", "c");
+        four.elect("a", "b");
+        assertThat(four.node("c").disk.exists(SimulatedShard.FILE)).isTrue();
+
+        four.elect("a", "b", "d");
+
+        assertThat(four.voters()).containsOnly("a", "b", "d");
+        assertThat(four.node("c").disk.exists(SimulatedShard.FILE)).isFalse();
+    }
+
+    @Test
+    void a_corrupt_copy_is_not_elected_and_is_repaired() {
+        three.elect("a", "b", "c").request("set", "k", "v");
+        three.settle();
+        three.node("a").disk.overwrite(SimulatedShard.FILE, 24, new byte[] {99});
+        three.restart("a", three.node("a").disk);
+        three.assign("a", "b", "c");
+        three.settle();
+        assertThat(three.node("a").shard.corruption()).isPresent();
+        assertThat(three.node("a").shard.isBehind()).isTrue();
+
+        three.elect("b", "a", "c");
+
+        three.losePower("a");
+        assertThat(Contents.of(three.node("a").cache)).containsOnlyKeys("0/k");
+    }
+
+    @Test
+    void everysec_fsyncs_within_a_second() {
+        SimulatedShard one = new SimulatedShard(1, Persistence.Mode.EVERYSEC, "a");
+        assertThat(one.elect("a").request("set", "k", "v")).isDone();
+        Supplier<Persistence.Fsynced> fsynced = one.node("a").shard.fsynced();
+        one.run(100);
+        assertThat(fsynced.get().local()).isZero();
+
+        IntStream.range(0, PersistentShard.POLLS_PER_SECOND).forEach(_ -> one.poll());
+        one.run(100);
+
+        assertThat(fsynced.get().local()).isOne();
+    }
+
+    @Test
+    void everysec_holds_replies_while_the_disk_stalls() {
+        SimulatedShard one = new SimulatedShard(1, Persistence.Mode.EVERYSEC, "a");
+        one.elect("a").request("set", "k", "v");
+        IntStream.range(0, 6 * PersistentShard.POLLS_PER_SECOND).forEach(_ -> one.poll());
+
+        CompletableFuture<String> write = one.node("a").request("set", "k", "w");
+
+        assertThat(write).isNotDone();
+        assertThat(one.node("a").shard.isWritableOn("a")).isFalse();
+        one.settle();
+        assertThat(write).isDone();
+    }
+
+    @Test
+    void a_failed_fsync_stops_the_node_without_a_reply() {
+        Node primary = three.elect("a", "b", "c");
+        primary.disk.fail(SimulatedDisk.Action.FORCE, _ -> true, 1);
+
+        CompletableFuture<String> write = primary.request("set", "k", "v");
+
+        assertThatThrownBy(three::settle).hasMessageContaining("Failed to write");
+        assertThat(write).isNotDone();
+    }
+
+    @Test
+    void a_write_to_a_key_whose_last_field_expired_is_replayed() {
+        Node primary = three.elect("a", "b", "c");
+        primary.request("hsetex", "k", "px", "5", "fields", "1", "f", "v");
+        three.now += 10;
+        primary.request("hget", "k", "f");
+        primary.request("rpush", "k", "job");
+        three.settle();
+
+        three.losePower("a");
+
+        assertThat(three.elect("a", "b", "c").request("llen", "k")).isCompletedWithValue(":1");
+    }
+
+    @Test
+    void the_file_is_rewritten_when_it_has_grown() {
+        Node primary = three.elect("a", "b", "c");
+        IntStream.range(0, 1000).forEach(_ -> primary.request("incr", "k"));
+        three.settle();
+
+        assertThat(three.nodes.values()).allMatch(node -> node.disk.size(SimulatedShard.FILE) < 200);
+    }
+
+    @Test
+    void an_interrupted_full_sync_leaves_the_old_copy() {
+        Node primary = three.elect("a", "b", "c");
+        primary.request("set", "acknowledged", "v");
+        three.settle();
+        three.node("b").cut = true;
+        three.node("c").cut = true;
+        primary.request("set", "large", "x".repeat(3 << 20));
+        three.settle();
+        three.node("b").cut = false;
+        three.poll();
+        for (int i = 0;
+                i < 100
+                        && !three.node("b").cache.databases().stream()
+                                .allMatch(each -> each.keys().size() == 0);
+                i++) {
+            three.run(1);
+        }
+        assertThat(Contents.of(three.node("b").cache)).isEmpty();
+
+        primary.cut = true;
+        three.node("c").cut = false;
+
+        assertThat(Contents.of(three.elect("b", "c").cache)).containsOnlyKeys("0/acknowledged");
+    }
+
+    @Test
+    void rewrites_and_full_syncs_are_exact_while_commands_run() {
+        Node primary = three.elect("a", "b", "c");
+        RandomCommands commands = new RandomCommands(new SeededRandomness(11));
+        for (int round = 0; round < 3; round++) {
+            IntStream.range(0, 600).forEach(i -> primary.request("set", "filler" + i, "x".repeat(5000)));
+            three.settle();
+            three.loseDisk("c");
+            primary.request("bgrewriteaof");
+            for (int i = 0; i < 1500; i++) {
+                primary.request(commands.next());
+                primary.request("append", "filler" + i * 7 % 600, "y");
+                if (i % 50 == 0) {
+                    primary.request("swapdb", "0", "1");
+                }
+                if (i == 120 && round == 2) {
+                    primary.request("flushall");
+                }
+                if (i % 4 == 0) {
+                    three.poll();
+                }
+                three.run(4);
+            }
+            three.settle();
+
+            Map<String, String> expected = Contents.of(primary.cache);
+            for (Node node : three.nodes.values()) {
+                assertThat(Contents.of(three.new Node("reader", node.disk.crashClone()).cache)
+                                .equals(expected))
+                        .as("the file of " + node.self())
+                        .isTrue();
+            }
+        }
+    }
+}
