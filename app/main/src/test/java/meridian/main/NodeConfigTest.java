@@ -24,6 +24,7 @@ import meridian.base.NodeId;
 import meridian.cache.CacheConfig;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Persistence;
 import meridian.cache.region.Regions;
 import meridian.component.Component;
 import meridian.component.Startup;
@@ -233,6 +234,8 @@ class NodeConfigTest {
                   home: eu
                   durable: ["lock:"]
                   warm-start: 0s
+                  persistence: none
+                  aof-rewrite-min-size: 5MiB
                 files:
                   startup: always
                   enabled: false
@@ -449,7 +452,9 @@ class NodeConfigTest {
                                         2,
                                         new Regions(Regions.Mode.HOME, "eu"),
                                         List.of("lock:"),
-                                        Duration.ZERO),
+                                        Duration.ZERO,
+                                        Persistence.Mode.NONE,
+                                        5 << 20),
                                 new FilesConfig(
                                         Startup.NEVER,
                                         new PortConfig(

@@ -67,7 +67,8 @@ public final class PersistentShard implements Persistence {
         }
         if (!knowsEpoch) {
             askStore(host::readQuorum, _ -> knowsEpoch = true);
-        } else if (!assignment.primary().equals(host.self())) {
+        } else if (!assignment.primary().equals(host.self())
+                || !assignment.members().contains(host.self())) {
             stepDown();
         } else if (primary == null) {
             campaign(assignment);

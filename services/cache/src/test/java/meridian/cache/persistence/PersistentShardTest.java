@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import meridian.cache.RandomCommands;
 import meridian.cache.cluster.Contents;
@@ -131,6 +132,24 @@ class PersistentShardTest {
         three.node("a").cut = false;
         three.elect("a", "b", "c");
         assertThat(Contents.of(three.node("b").cache)).containsOnlyKeys("0/k");
+    }
+
+    @Test
+    void new_voters_are_stored_only_when_they_have_all_committed_writes() {
+        Node host = three.node("a");
+        Voters voters = new Voters(host, new Quorum(0, Set.of("a")));
+        List<String> all = List.of("a", "b", "c");
+        Assignment assignment = new Assignment("a", List.of("b", "c"), 3, all, all);
+        ToLongFunction<String> lagging = node -> node.equals("a") ? 9 : 5;
+
+        voters.poll(assignment, lagging, 7, _ -> {});
+        three.run(100);
+        assertThat(three.voters()).isEmpty();
+        assertThat(voters.reached(lagging)).isEqualTo(5);
+
+        voters.poll(assignment, _ -> 7, 7, _ -> {});
+        three.run(100);
+        assertThat(three.voters()).containsOnly("a", "b", "c");
     }
 
     @Test
