@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.fault.FaultMenu;
 import meridian.chaos.fault.Faults;
 import meridian.chaos.host.Mechanisms;
 import meridian.chaos.load.WorkloadKind;
-import meridian.chaos.load.autoscale.AutoscaleWorkload;
 import meridian.testkit.RunLog;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -128,7 +128,8 @@ public final class Main implements Callable<Integer> {
                 ? WorkloadKind.usual()
                 : workloads.stream().map(WorkloadKind::parse).toList();
         FaultMenu menu = menu();
-        String settings = NodeFile.SMALL + (kinds.contains(WorkloadKind.AUTOSCALE) ? AutoscaleWorkload.settings() : "");
+        String settings = NodeFile.SMALL
+                + kinds.stream().map(WorkloadKind::settingsIfNamed).collect(Collectors.joining());
         Experiment experiment = new Experiment("chaos", chosen, nodes, settings, menu.needs(), replay(chosen));
         Schedule schedule = Schedule.drawn(menu.chosen(), Duration.ofMinutes(minutes));
         ChaosRun run = new ChaosRun(experiment, kinds, menu, schedule, reportFolder(chosen), System.out::println);

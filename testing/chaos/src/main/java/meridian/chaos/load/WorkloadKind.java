@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.load.autoscale.AutoscaleWorkload;
+import meridian.chaos.load.cache.BullMqWorkload;
 import meridian.chaos.load.cache.CacheWorkload;
 import meridian.chaos.load.cdn.CdnWorkload;
 import meridian.chaos.load.files.FilesWorkload;
@@ -27,6 +28,8 @@ public enum WorkloadKind {
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
     CACHE("writers and readers of the cache (only if named, and where nodes share a machine)"),
+    BULLMQ("BullMQ's producers and workers on a persistent cache (only if named; needs npm's bullmq in NODE_PATH)"),
+    BULLMQ_EVERYSEC("the same with an fsync every second: a canary, which has to fail (only if named)"),
     CDN("readers and purgers of the gateways' HTTP caches (only if named)"),
     REGISTRY("service instances that stay or end, and lookups by DNS and HTTP (only if named)"),
     MESSAGING("NATS publishers, subscribers and a queue group on every node (only if named)"),
@@ -54,7 +57,19 @@ public enum WorkloadKind {
     /** What the nodes' configuration needs for it, in YAML. */
     public String settings() {
         return switch (this) {
-            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG, REGISTRY, AUTOSCALE, MESSAGING, ZOOKEEPER -> "{}";
+            case KV,
+                    TXN,
+                    LOCK,
+                    WATCH,
+                    LEASE,
+                    SPACES,
+                    LOG,
+                    REGISTRY,
+                    AUTOSCALE,
+                    MESSAGING,
+                    ZOOKEEPER,
+                    BULLMQ,
+                    BULLMQ_EVERYSEC -> "{}";
             case SQL, SQL_ASYNC -> "postgres: {failover-timeout: 1s, failback-after: 20s}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
             case MOVES, SHARDS -> "spaces: {replace-after: 2s}";
@@ -62,6 +77,14 @@ public enum WorkloadKind {
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
             case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
         };
+    }
+
+    /** As above, for settings that apply only if it is named. */
+    public String settingsIfNamed() {
+        if (this == BULLMQ || this == BULLMQ_EVERYSEC) {
+            return BullMqWorkload.settings(this == BULLMQ ? "always" : "everysec");
+        }
+        return this == AUTOSCALE ? AutoscaleWorkload.settings() : "";
     }
 
     public Workload.Factory maker() {
@@ -78,6 +101,7 @@ public enum WorkloadKind {
             case FILES -> FilesWorkload::new;
             case LOG -> KafkaWorkload::new;
             case CACHE -> CacheWorkload::new;
+            case BULLMQ, BULLMQ_EVERYSEC -> BullMqWorkload::new;
             case CDN -> CdnWorkload::new;
             case REGISTRY -> RegistryWorkload::new;
             case MESSAGING -> MessagingWorkload::new;
