@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.bench.BenchFailure;
 import meridian.bench.Benchmark;
@@ -35,20 +36,31 @@ public final class CacheCommand implements Callable<Integer> {
     @Option(names = "--replicas", description = "Measures three nodes next to one, and a failover.")
     private boolean replicas;
 
+    @Option(
+            names = "--everysec",
+            description = "Measures writes with an append-only file that is fsynced every second.")
+    private boolean everysec;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
         Path home = EtcdCommand.home();
-        if (large && replicas) {
-            throw new BenchFailure("--large and --replicas are two benchmarks: choose one.");
+        if (Stream.of(large, replicas, everysec).filter(chosen -> chosen).count() > 1) {
+            throw new BenchFailure("--large, --replicas and --everysec are separate benchmarks: choose one.");
         } else if (large) {
             run(
                     "cache-large",
                     Kind.LARGE,
                     redis(Kind.LARGE),
                     work -> new MeridianSystem(home, work, 1, "cache: {memory: 5GiB}\n", "--heap=7g"));
+        } else if (everysec) {
+            run(
+                    "cache-everysec",
+                    Kind.EVERYSEC,
+                    redis(Kind.EVERYSEC),
+                    work -> new MeridianSystem(home, work, 1, "cache: {persistence: everysec}\n"));
         } else if (replicas) {
             Peer alone = new Peer(
                     "alone",
@@ -62,7 +74,7 @@ public final class CacheCommand implements Callable<Integer> {
     }
 
     private static Peer redis(Kind kind) {
-        return new Peer(RedisSystem.NAME, RedisSystem::installed, suite(0, kind));
+        return new Peer(RedisSystem.NAME, () -> RedisSystem.installed(kind == Kind.EVERYSEC), suite(0, kind));
     }
 
     private static CacheSuite suite(int offset, Kind kind) {

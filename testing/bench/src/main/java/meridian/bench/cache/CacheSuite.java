@@ -26,6 +26,7 @@ import meridian.bench.report.Measure;
 record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     private static final Goal AS_CHEAP = new Goal.RatioAtMost(1.1);
     private static final Goal AS_FAST = new Goal.RatioAtLeast(1);
+    private static final Goal NEARLY_AS_FAST = new Goal.RatioAtLeast(0.9);
 
     /** A third more for each of two. */
     private static final Goal CHEAP_REPLICAS = new Goal.RatioAtMost(1.67);
@@ -42,6 +43,8 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
         SMALL,
         /** The same with 4 GiB of entries. */
         LARGE,
+        /** One node next to Redis, both with an append-only file. */
+        EVERYSEC,
         /** Three nodes. */
         REPLICATED,
         /** The one node that these are compared with. */
@@ -66,6 +69,10 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
                         load(new Measure("set", CPU_MICROS, AS_CHEAP), true, 1, 0),
                         load(new Measure("get-16", OPERATIONS_PER_SECOND, AS_FAST), false, TOGETHER, 0),
                         load(new Measure("set-16", OPERATIONS_PER_SECOND, AS_FAST), true, TOGETHER, 0));
+            case EVERYSEC ->
+                List.of(
+                        load(new Measure("set", OPERATIONS_PER_SECOND, NEARLY_AS_FAST), true, 1, 0),
+                        load(new Measure("set-16", OPERATIONS_PER_SECOND, NEARLY_AS_FAST), true, TOGETHER, 0));
             case LARGE ->
                 List.of(
                         load(new Measure("get", TAIL_MILLIS, NO_PAUSES), false, 1, RATE),
@@ -128,6 +135,9 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
                 "copies",
                         kind == Kind.REPLICATED
                                 ? "two, whose CPU time is included; clients connect to the primary; failover is measured from its kill to a read on another node"
-                                : "none: one node next to one redis-server without persistence");
+                                : "none: one node next to one redis-server"
+                                        + (kind == Kind.EVERYSEC
+                                                ? ", both with an fsync every second and rewrites from 64 MiB"
+                                                : " without persistence"));
     }
 }

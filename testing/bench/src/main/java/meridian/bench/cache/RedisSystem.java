@@ -13,14 +13,14 @@ import meridian.bench.process.Binaries;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.process.FreePorts;
 
-/** One redis-server that writes nothing to the disk. */
-record RedisSystem(Path binary) implements SystemUnderTest {
+/** One redis-server without snapshots; its append-only file, if any, is fsynced every second. */
+record RedisSystem(Path binary, boolean appendOnly) implements SystemUnderTest {
     static final String NAME = "redis";
 
     private static final Duration VERSION_WAIT_MAX = Duration.ofSeconds(10);
 
-    static RedisSystem installed() {
-        return new RedisSystem(Binaries.installed("redis-server", "redis-server"));
+    static RedisSystem installed(boolean appendOnly) {
+        return new RedisSystem(Binaries.installed("redis-server", "redis-server"), appendOnly);
     }
 
     @Override
@@ -46,7 +46,17 @@ record RedisSystem(Path binary) implements SystemUnderTest {
     public RunningSystem start(Path folder) {
         Address listen = FreePorts.find(1).getFirst();
         List<String> command = List.of(
-                binary.toString(), "--port", Integer.toString(listen.port()), "--save", "", "--dir", folder.toString());
+                binary.toString(),
+                "--port",
+                Integer.toString(listen.port()),
+                "--save",
+                "",
+                "--appendonly",
+                appendOnly ? "yes" : "no",
+                "--appendfsync",
+                "everysec",
+                "--dir",
+                folder.toString());
         return Members.start(
                 List.of(listen), _ -> ChildProcess.start(command, _ -> true, Map.of(), folder.resolve("redis.log")));
     }
