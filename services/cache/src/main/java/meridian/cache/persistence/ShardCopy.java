@@ -1,11 +1,10 @@
 package meridian.cache.persistence;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.Encryption;
 import meridian.base.Invariant;
@@ -159,9 +158,10 @@ final class ShardCopy {
 
     /** What a replica at that position lacks; empty if it needs a full sync. */
     Optional<List<Batch>> since(Position from) {
-        List<Batch> missing = Stream.iterate(
-                        backlog.get(from), Objects::nonNull, batch -> backlog.get(batch.position()))
-                .toList();
+        List<Batch> missing = new ArrayList<>();
+        for (Batch next = backlog.get(from); next != null; next = backlog.get(next.position())) {
+            missing.add(next);
+        }
         return missing.isEmpty() && !from.equals(position) ? Optional.empty() : Optional.of(missing);
     }
 
