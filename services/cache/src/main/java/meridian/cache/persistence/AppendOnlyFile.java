@@ -26,6 +26,8 @@ final class AppendOnlyFile {
     /** Limits the queue, and the time that the last fsync of a draft takes. */
     private static final int BUFFERED_MAX = 8 << 20;
 
+    private static final int WRITTEN_AT_ONCE = 256 << 10;
+
     private final RecordFile file;
     private final RecordFile draftFile;
     private final ShardHost host;
@@ -75,11 +77,21 @@ final class AppendOnlyFile {
         file.disk().forceFolder(file.folder());
     }
 
+    /** Buffered until the next other operation. Waking the writer for each small batch would cost more than the write. */
     void append(Batch batch) {
-        submit(batch.bytes(), () -> {
+        enqueue(batch.bytes(), () -> {
             Objects.requireNonNull(current).write(batch.encode());
             size = current.size();
         });
+        if (queuedBytes.get() > WRITTEN_AT_ONCE) {
+            flush();
+        }
+    }
+
+    void flush() {
+        if (!queue.isEmpty()) {
+            writer.signal();
+        }
     }
 
     /** Discards any earlier draft. */
@@ -132,12 +144,16 @@ final class AppendOnlyFile {
     }
 
     private void submit(int bytes, Runnable work) {
+        enqueue(bytes, work);
+        writer.signal();
+    }
+
+    private void enqueue(int bytes, Runnable work) {
         queuedBytes.addAndGet(bytes);
         queue.add(() -> {
             work.run();
             queuedBytes.addAndGet(-bytes);
         });
-        writer.signal();
     }
 
     private synchronized void drain() {

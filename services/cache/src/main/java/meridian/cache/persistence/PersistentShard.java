@@ -80,6 +80,7 @@ public final class PersistentShard implements Persistence {
             // Its poll may have resumed clients.
             primary.seal();
         }
+        copy.file().flush();
         copy.rewriteIfDue();
     }
 

@@ -146,7 +146,8 @@ final class Primary implements ReplicationFeed {
     public void send() {
         if (commands.length() > BATCH_BYTES) {
             sealSoon();
-        } else if (writes > 0 && !lingering) {
+        } else if (writes > 0 && !lingering && !links.isEmpty()) {
+            // Without replicas the next poll is early enough.
             lingering = true;
             host.linger(() -> {
                 lingering = false;

@@ -1,10 +1,7 @@
 package meridian.cache.persistence;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.SequencedMap;
 import meridian.base.ByteReader;
 import meridian.base.Encryption;
 import meridian.base.Invariant;
@@ -23,11 +20,7 @@ final class ShardCopy {
     private final AppendOnlyFile file;
     private final ShardHost host;
     private final Limits limits;
-
-    /** The latest batches, by the position before each. */
-    private final SequencedMap<Position, Batch> backlog = new LinkedHashMap<>();
-
-    private long backlogBytes;
+    private final ReplicationBacklog backlog;
 
     /** Of the file, including its queue. */
     private Position position = Position.NONE;
@@ -42,13 +35,14 @@ final class ShardCopy {
     private long rewrites;
 
     /** In bytes, as Redis' {@code auto-aof-rewrite-min-size} and {@code repl-backlog-size}. */
-    record Limits(long rewriteMin, long backlog) {}
+    record Limits(long rewriteMin, int backlog) {}
 
     ShardCopy(Cache cache, RecordFile file, ShardHost host, Limits limits) {
         this.cache = cache;
         this.file = new AppendOnlyFile(file, host);
         this.host = host;
         this.limits = limits;
+        this.backlog = new ReplicationBacklog(limits.backlog());
     }
 
     Cache cache() {
@@ -99,7 +93,6 @@ final class ShardCopy {
     private void clearMemory() {
         cache.databases().forEach(Database::clear);
         backlog.clear();
-        backlogBytes = 0;
         rewrite = null;
         rewriting = false;
     }
@@ -147,21 +140,14 @@ final class ShardCopy {
 
     private void advance(Batch batch) {
         if (!position.equals(Position.NONE)) {
-            backlog.put(position, batch);
-            backlogBytes += batch.bytes();
-        }
-        while (backlogBytes > limits.backlog()) {
-            backlogBytes -= backlog.pollFirstEntry().getValue().bytes();
+            backlog.add(position, batch);
         }
         position = batch.position();
     }
 
     /** What a replica at that position lacks; empty if it needs a full sync. */
     Optional<List<Batch>> since(Position from) {
-        List<Batch> missing = new ArrayList<>();
-        for (Batch next = backlog.get(from); next != null; next = backlog.get(next.position())) {
-            missing.add(next);
-        }
+        List<Batch> missing = backlog.after(from);
         return missing.isEmpty() && !from.equals(position) ? Optional.empty() : Optional.of(missing);
     }
 
