@@ -43,7 +43,8 @@ final class CacheAccess implements AccessRules {
         });
     }
 
-    boolean isReady() {
+    @Override
+    public boolean isReady() {
         return ready;
     }
 

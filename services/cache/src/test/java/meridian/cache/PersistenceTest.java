@@ -149,6 +149,7 @@ class PersistenceTest {
     }
 
     @Test
+    @Tag("long")
     void a_full_disk_refuses_all_writes_but_deletes() {
         try (CacheNodes nodes = start("persistence: always")) {
             nodes.request(0, "set", "k", "v");
@@ -162,6 +163,7 @@ class PersistenceTest {
     }
 
     @Test
+    @Tag("long")
     void a_backup_is_restored_into_other_shards_while_clients_get_loading() throws Exception {
         List<Bytes> before = new ArrayList<>();
         MemoryBackup backup = new MemoryBackup("cache").onRecord(record -> before.add(Bytes.wrap(record)));

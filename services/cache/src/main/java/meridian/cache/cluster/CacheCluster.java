@@ -367,6 +367,9 @@ public final class CacheCluster {
 
     /** Empty while the client cannot be served. */
     public Optional<ClientHandler> open(Session.Line client, Caller caller) {
+        if (!around.rules().isReady()) {
+            return Optional.empty();
+        }
         return caches.size() == 1 && !redirects()
                 ? open(0, client, caller)
                 : Optional.of(new Router(this, client, caller));

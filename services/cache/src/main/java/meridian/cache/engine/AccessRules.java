@@ -42,4 +42,9 @@ public interface AccessRules {
     default boolean pollChange() {
         return false;
     }
+
+    /** Whether users and roles are known. Until then every client would count as unauthenticated. */
+    default boolean isReady() {
+        return true;
+    }
 }

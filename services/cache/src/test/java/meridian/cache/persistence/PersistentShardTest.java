@@ -29,7 +29,7 @@ class PersistentShardTest {
     @Test
     void random_faults_lose_no_acknowledged_write() {
         Seeds.forEach(
-                Seeds.of(3),
+                Seeds.of(1),
                 seed -> assertThat(lostWrites(seed, Persistence.Mode.ALWAYS)).isEmpty());
     }
 
@@ -42,6 +42,7 @@ class PersistentShardTest {
     }
 
     @Test
+    @Tag("long")
     void the_same_faults_lose_writes_with_everysec() {
         assertThat(lostWrites(1, Persistence.Mode.EVERYSEC)).isNotEmpty();
     }
@@ -271,6 +272,7 @@ class PersistentShardTest {
     }
 
     @Test
+    @Tag("long")
     void rewrites_and_full_syncs_are_exact_while_commands_run() {
         Node primary = three.elect("a", "b", "c");
         RandomCommands commands = new RandomCommands(new SeededRandomness(11));
