@@ -169,6 +169,21 @@ class ObjectLockTest {
     }
 
     @Test
+    void the_permission_to_create_does_not_cover_the_uploads_of_other_users() {
+        String id =
+                root.createMultipartUpload(b -> b.bucket(PLAIN).key("other")).uploadId();
+
+        refused(
+                "AccessDenied",
+                () -> anna.uploadPart(
+                        b -> b.bucket(PLAIN).key("other").uploadId(id).partNumber(1), BODY));
+        refused(
+                "AccessDenied",
+                () -> anna.abortMultipartUpload(
+                        b -> b.bucket(PLAIN).key("other").uploadId(id)));
+    }
+
+    @Test
     void the_permission_to_create_neither_replaces_nor_deletes() {
         Runnable multipart = () -> {
             String id =

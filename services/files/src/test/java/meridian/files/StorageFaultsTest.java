@@ -115,7 +115,7 @@ class StorageFaultsTest extends WithFiles {
         switch (random.nextInt(some.isEmpty() ? 3 : 8)) {
             case 0 -> put(objects, name, body, random.chance(0.5) ? this::upkeep : () -> {});
             case 1 -> {
-                Upload upload = objects.uploads().create(name, ObjectMetadata.NONE, "", false);
+                Upload upload = objects.uploads().create(name, ObjectMetadata.NONE, "", false, "");
                 for (int number : List.of(1, 2, 2, 3)) {
                     objects.uploads().putPart(upload, number, new Given(body, () -> {}));
                 }
@@ -272,7 +272,7 @@ class StorageFaultsTest extends WithFiles {
 
     private void completeWhileReplaced(UnaryOperator<Transaction> mistake) throws IOException {
         Uploads uploads = files.objects().uploads();
-        Upload upload = uploads.create(KEY, ObjectMetadata.NONE, "", false);
+        Upload upload = uploads.create(KEY, ObjectMetadata.NONE, "", false, "");
         uploads.putPart(upload, 2, new Given(body(100), () -> {}));
         files.beforeCommit = txn -> {
             files.beforeCommit = UnaryOperator.identity();

@@ -13,8 +13,10 @@ import meridian.store.KeyValue;
  * @param id also the id of the resulting body
  * @param algorithm of its checksum; empty for none
  * @param fullObject whether the checksum is full-object rather than composite
+ * @param initiator the user who created it; empty in rows of earlier versions
  */
-public record Upload(ObjectName name, Uid id, ObjectMetadata labels, String algorithm, boolean fullObject) {
+public record Upload(
+        ObjectName name, Uid id, ObjectMetadata labels, String algorithm, boolean fullObject, String initiator) {
     public Instant initiated() {
         return Instant.ofEpochMilli(id.high());
     }
@@ -27,11 +29,18 @@ public record Upload(ObjectName name, Uid id, ObjectMetadata labels, String algo
         return labels.write(id.write(RowFormat.writer().text(name.toString())))
                 .text(algorithm)
                 .bool(fullObject)
+                .text(initiator)
                 .toBytes();
     }
 
     static Upload of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
-        return new Upload(ObjectName.parse(in.text()), Uid.read(in), ObjectMetadata.read(in), in.text(), in.bool());
+        return new Upload(
+                ObjectName.parse(in.text()),
+                Uid.read(in),
+                ObjectMetadata.read(in),
+                in.text(),
+                in.bool(),
+                in.hasMore() ? in.text() : "");
     }
 }

@@ -17,8 +17,10 @@ public record Uploads(ObjectStore objects) {
     private static final long PART_BYTES_MIN = 5 << 20;
     private static final int GAPS_MAX = 100;
 
-    public Upload create(ObjectName name, ObjectMetadata labels, String algorithm, boolean fullObject) {
-        Upload upload = new Upload(name, objects.newId(), objects.encryption().label(labels), algorithm, fullObject);
+    public Upload create(
+            ObjectName name, ObjectMetadata labels, String algorithm, boolean fullObject, String initiator) {
+        Upload upload =
+                new Upload(name, objects.newId(), objects.encryption().label(labels), algorithm, fullObject, initiator);
         objects.meta().update(txn -> {
             Buckets.get(txn, name.bucket());
             txn.put(upload.key(), upload.encode());

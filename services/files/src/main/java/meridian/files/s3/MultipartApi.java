@@ -43,7 +43,10 @@ record MultipartApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
     }
 
     private Upload upload(S3Request request) {
-        return objects.uploads().get(request.name, request.parameter("uploadId"));
+        Upload upload = objects.uploads().get(request.name, request.parameter("uploadId"));
+        // Another user's upload may replace an object.
+        S3Access.require(!request.createsOnly || upload.initiator().equals(request.user()));
+        return upload;
     }
 
     void create(S3Request request) throws IOException {
@@ -59,7 +62,8 @@ record MultipartApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
                         request.name,
                         ObjectHeaders.labels(request.headers()),
                         kind.map(ChecksumKind::name).orElse(""),
-                        full);
+                        full,
+                        request.user());
         kind.ifPresent(each -> request.response()
                 .set("x-amz-checksum-algorithm", each.name())
                 .set("x-amz-checksum-type", checksumType(upload)));
