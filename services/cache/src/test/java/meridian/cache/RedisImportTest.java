@@ -145,6 +145,14 @@ class RedisImportTest {
                 .contains("The source refused: WRONGPASS");
     }
 
+    @Test
+    void a_server_of_another_protocol_is_reported() {
+        assertThat(nodes.commands()
+                        .fails("cache import redis://127.0.0.1:"
+                                + nodes.cluster().port(0, "metrics")))
+                .contains("not a Redis server");
+    }
+
     private byte[] dump(String key) {
         return redis.request("dump", key).toString().substring(1).getBytes(StandardCharsets.ISO_8859_1);
     }

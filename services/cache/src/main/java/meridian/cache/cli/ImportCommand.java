@@ -77,7 +77,11 @@ final class ImportCommand extends CacheCommand {
             logIn(source);
             long evicted = evictions(cache);
             Map<String, Long> databases = new TreeMap<>();
-            DATABASE.matcher(checked(source.request("info", "keyspace")).toString())
+            String info = checked(source.request("info", "keyspace")).toString();
+            if (!info.startsWith("$")) {
+                throw new Failure("The source is not a Redis server.");
+            }
+            DATABASE.matcher(info)
                     .results()
                     .filter(found -> url.getPath().matches("/?|/" + found.group(1)))
                     .forEach(found -> databases.put(found.group(1), Long.parseLong(found.group(2))));
