@@ -69,7 +69,7 @@ function Backups() {
       <>
         <Problems />
         <Task status={status} />
-        <Empty title="This cluster has not completed a backup" command="meridian backup now">
+        <Empty title="This cluster has no good backup" command="meridian backup now">
           Set backup.to in the nodes' configuration. The schedule then starts one, or:
         </Empty>
       </>

@@ -17,6 +17,7 @@ import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.RestoreTarget;
 import meridian.command.Screen;
+import meridian.component.Formats;
 import meridian.node.NodeConfig;
 import picocli.CommandLine.Mixin;
 
@@ -79,7 +80,8 @@ final class RestoreOptions implements RestoreTarget {
         }
         screen.print((cluster.namesNode(installation, disk)
                         ? "Restored " + node().node().data() + ". When all nodes are, start their services, or"
-                        : "Restored " + nodes.size() + " nodes in " + created.folder() + ". Start them")
+                        : "Restored " + Formats.count(nodes.size(), "node") + " in " + created.folder()
+                                + ". Start them")
                 + ": ./meridian up" + cluster.asArguments(installation, disk));
     }
 

@@ -41,6 +41,9 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
     private static final int PUTS_AT_ONCE = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    /** Components act on these keys: a copy of an outbox would send its messages again. */
+    private static final Bytes RESERVED = Bytes.utf8("meridian/");
+
     @Override
     public String kind() {
         return SpaceBackup.KIND;
@@ -146,7 +149,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
                                                 PUTS_AT_ONCE,
                                                 0))
                                 .flatMap(List::stream)
-                                .filter(each -> each.lease() == 0)
+                                .filter(each -> each.lease() == 0 && !each.key().startsWith(RESERVED))
                                 .map(each -> Operation.Put.of(each.key(), each.value())),
                         store);
             }

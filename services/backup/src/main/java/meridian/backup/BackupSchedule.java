@@ -3,6 +3,7 @@ package meridian.backup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.backup.repository.Backup;
@@ -24,6 +25,8 @@ final class BackupSchedule {
     private static final int RETRY_POLLS = 5;
     private static final int FOLLOWER_POLLS = 30;
 
+    private static final int LISTING_POLLS = 60;
+
     private final NodeContext node;
     private final BackupState state;
     private final TaskRunner runner;
@@ -33,6 +36,9 @@ final class BackupSchedule {
     private volatile Instant newest = Instant.EPOCH;
     private volatile String error = "";
     private volatile boolean reloaded;
+    private volatile Optional<Backup> damaged = Optional.empty();
+    private Optional<Task> lastTask = Optional.empty();
+    private int polls;
     private int pollsDue;
 
     BackupSchedule(NodeContext node, BackupState state, TaskRunner runner, Supplier<BackupConfig> config) {
@@ -54,6 +60,11 @@ final class BackupSchedule {
         return newest;
     }
 
+    /** That backup, if it is known to be damaged. */
+    Optional<Backup> damaged() {
+        return damaged;
+    }
+
     /** Why the destination cannot be used; empty if it can. */
     String error() {
         return error;
@@ -64,6 +75,7 @@ final class BackupSchedule {
             reloaded = false;
             pollsDue = 0;
             newest = Instant.EPOCH;
+            damaged = Optional.empty();
             error = "";
         } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_POLL) < 0) {
             return;
@@ -87,15 +99,20 @@ final class BackupSchedule {
 
     private void startIfDue(Duration every, Instant now) {
         Repository repository = runner.repository();
-        BooleanSupplier due = () -> !every.isZero() && !newest.plus(every).isAfter(now);
+        BooleanSupplier due = () ->
+                !every.isZero() && (damaged.isPresent() || !newest.plus(every).isAfter(now));
+        Optional<Task> task = state.task.get();
         // A listing includes all packs, so it is not repeated at each poll.
-        if (newest.equals(Instant.EPOCH) || due.getAsBoolean()) {
-            newest = repository.all().stream()
-                    .filter(Backup::isComplete)
-                    .map(Backup::time)
-                    .filter(now.plus(POLL_INTERVAL)::isAfter)
-                    .max(Comparator.naturalOrder())
-                    .orElse(Instant.EPOCH);
+        if (polls++ % LISTING_POLLS == 0
+                || newest.equals(Instant.EPOCH)
+                || due.getAsBoolean()
+                || !task.equals(lastTask)) {
+            Optional<Backup> found = repository.all().stream()
+                    .filter(each -> each.isComplete() && each.time().isBefore(now.plus(POLL_INTERVAL)))
+                    .max(Comparator.comparing(Backup::time));
+            newest = found.map(Backup::time).orElse(Instant.EPOCH);
+            damaged = found.filter(repository::isKnownToBeDamaged);
+            lastTask = task;
         }
         if (!due.getAsBoolean()) {
             pollsDue = 0;

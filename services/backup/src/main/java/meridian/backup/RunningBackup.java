@@ -83,7 +83,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         return new BackupApi.Status(
                 task.orElse(null),
                 task.filter(Task::running).map(runner::progress).orElse(BackupApi.Progress.NONE),
-                state.lastGood.get().orElse(null));
+                state.lastGood.get().filter(_ -> !isNewestDamaged()).orElse(null));
     }
 
     @Override
@@ -94,7 +94,18 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         }
     }
 
+    /** The epoch if there is none, or if the newest is damaged: earlier ones may share its files. */
     private Instant lastGood() {
+        return isNewestDamaged() ? Instant.EPOCH : newest();
+    }
+
+    private boolean isNewestDamaged() {
+        return schedule.damaged()
+                .filter(backup -> backup.time().equals(newest()))
+                .isPresent();
+    }
+
+    private Instant newest() {
         return Instant.ofEpochMilli(Math.max(
                 schedule.newest().toEpochMilli(),
                 state.lastGood.get().map(BackupApi.Summary::startedMillis).orElse(0L)));
@@ -111,13 +122,20 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                         : config.to()
                                 .map(to -> new ComponentStatus(
                                         ComponentStatus.State.READY,
-                                        to.url() + ": " + (none ? "none seen yet" : "last good one " + time)))
+                                        to.url() + ": " + (none ? "no good one seen" : "last good one " + time)))
                                 .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, "")))
                 .withDetails(
                         new Details(last.toEpochMilli(), none ? "" : "The last good backup is from " + time + "."));
-        if (none) {
+        if (isNewestDamaged()) {
+            status = status.with(
+                    Problem.warning("The newest backup is damaged", "Earlier ones may share the damaged file.")
+                            .with("meridian backup now", "uploads the affected data again"));
+        } else if (none) {
             status = status.with(Problem.advice(
-                    "There is no backup", "Set backup.to in the nodes' configuration; that needs no restart."));
+                    "There is no backup",
+                    config.to().isPresent()
+                            ? "Run meridian backup now."
+                            : "Set backup.to in the nodes' configuration; that needs no restart."));
         }
         if (!schedule.error().isEmpty()) {
             status = status.with(

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.access.Caller;
+import meridian.base.Machine;
 import meridian.component.Operations;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -41,6 +42,7 @@ class BackupTest {
             List<String> spaces = List.of("default", "bank", "flags");
             spaces.forEach(space -> List.of("a", "z")
                     .forEach(key -> commands.done("kv put " + key + " " + space + " --space " + space)));
+            commands.done("kv put meridian/kafka/outbox/orders/1/k unsent");
             commands.done("backup now");
 
             for (String space : spaces) {
@@ -53,6 +55,25 @@ class BackupTest {
             }
             assertThat(commands.fails("backup restore-item space bank")).contains("already");
             assertThat(commands.done("backup show " + safe)).containsPattern("space +bank +20\\d\\d-");
+            commands.until("doctor", "The last good backup is from");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void damage_that_verify_has_found_is_reported_until_the_next_backup() {
+        try (TestCluster cluster = start("0")) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            commands.done("backup now");
+            cluster.stop();
+            Machine.disk().replace(Machine.disk().walk(safe.resolve("packs")).getFirst(), new byte[1]);
+            assertThat(commands.fails("backup verify " + safe)).contains("damaged");
+
+            cluster.start();
+            commands.until("doctor", "The newest backup is damaged");
+
+            commands.done("backup now");
+            commands.done("backup verify " + safe);
             commands.until("doctor", "The last good backup is from");
         }
     }

@@ -119,7 +119,7 @@ public abstract class BackupCommands extends RemoteCommand {
             BackupApi.Summary last = status.lastGood();
             screen.print(
                     last == null
-                            ? "This cluster has not completed a backup."
+                            ? "This cluster has no good backup."
                             : "Last good backup: " + last.name() + " (" + describe(last) + ")");
             Optional.ofNullable(status.task()).ifPresent(task -> {
                 String what = (task.kind().isBackup() ? "backup" : "restore") + " on " + task.node();

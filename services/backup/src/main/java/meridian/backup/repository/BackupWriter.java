@@ -58,8 +58,7 @@ public final class BackupWriter implements AutoCloseable {
      * @return false if this is a full backup
      */
     public boolean reuseExisting(Duration fullEvery) {
-        Set<Long> present =
-                Repository.ids(Repository.PACKS, repository.storage().names());
+        Set<Long> present = repository.usablePacks();
         Set<Long> unreferenced = new HashSet<>(present);
         Map<Long, Long> previous = new HashMap<>();
         long chain = 0;
@@ -128,8 +127,8 @@ public final class BackupWriter implements AutoCloseable {
     /** Makes the backup visible. */
     public Backup commit(String name, Manifest manifest) {
         Refusal.unless(
-                Repository.ids(Repository.PACKS, repository.storage().names()).containsAll(used.keySet()),
-                "Packs were deleted during the backup.");
+                repository.usablePacks().containsAll(used.keySet()),
+                "Packs were deleted or damaged during the backup.");
         Backup backup = new Backup(name, errors.isEmpty() ? Backup.Kind.COMPLETE : Backup.Kind.PARTIAL);
         repository.put(backup, manifest);
         return backup;

@@ -66,12 +66,12 @@ final class RecordReader implements Iterator<byte[]> {
             byte[] block = read(new Block(file, chunk.offset() + done - within));
             int count = Math.min(stored.length - done, block.length - within);
             if (count <= 0) {
-                throw Repository.damaged(file);
+                throw repository.markDamaged(file);
             }
             System.arraycopy(block, within, stored, done, count);
             done += count;
         }
-        path.push(new ByteReader(codec.decode(chunk, stored).orElseThrow(() -> Repository.damaged(file))));
+        path.push(new ByteReader(codec.decode(chunk, stored).orElseThrow(() -> repository.markDamaged(file))));
     }
 
     private byte[] read(Block block) {

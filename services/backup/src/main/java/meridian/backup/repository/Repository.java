@@ -33,6 +33,7 @@ import meridian.server.encryption.MasterKeys;
  * lineage         the cluster that owns the destination
  * keyrings/ID     the data key, encrypted with the master key ID
  * packs/XX/ID     chunks
+ * packs/XX/ID.damaged
  * indexes/XX/ID   the chunks of a pack, written once the pack was read back
  * NAME/manifest   a backup
  * </pre>
@@ -41,6 +42,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     static final String PACKS = "packs/";
     static final String INDEXES = "indexes/";
     private static final String KEYRINGS = "keyrings/";
+    private static final String DAMAGED = ".damaged";
     private static final String LINEAGE = "lineage";
     private static final Pattern BACKUP_FILE = Pattern.compile("(" + Backup.NAME + ")/([^/]+)");
     private static final Rpc.Codec<Manifest> JSON = Rpc.Codec.json(Manifest.class);
@@ -66,6 +68,35 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                             ? "The backups there differ from this cluster in their encryption: choose another backup.to."
                             : "The backups there belong to another cluster: restore one, or choose another backup.to.");
         }
+    }
+
+    /** Keeps later backups from reusing the pack, and returns the error for its reader. */
+    Failure markDamaged(String pack) {
+        String remedy = " The next backup uploads its data again.";
+        try {
+            storage.put(pack + DAMAGED, new byte[0]);
+        } catch (Failure | UncheckedIOException _) {
+            remedy = " Run meridian backup now --full.";
+        }
+        return new Failure(damaged(pack).getMessage() + remedy);
+    }
+
+    /** Those that exist, and that no reader has found damaged. */
+    Set<Long> usablePacks() {
+        List<String> files = storage.names();
+        Set<String> marks =
+                files.stream().filter(file -> file.endsWith(DAMAGED)).collect(Collectors.toSet());
+        Set<Long> packs = ids(PACKS, files);
+        packs.removeIf(pack -> marks.contains(file(PACKS, pack) + DAMAGED));
+        return packs;
+    }
+
+    /** It reads no pack. */
+    public boolean isKnownToBeDamaged(Backup backup) {
+        return backup.kind() != Backup.Kind.FORMAT_1
+                && findManifest(backup)
+                        .filter(found -> usablePacks().containsAll(found.packs().keySet()))
+                        .isEmpty();
     }
 
     /** Makes the master key sufficient for a restore. */

@@ -255,6 +255,22 @@ class RepositoryTest {
     }
 
     @Test
+    void a_pack_that_was_found_damaged_is_not_reused() throws Exception {
+        List<byte[]> records = records(5, 10_000, 1);
+        Consumer<BackupSource.Records> content =
+                out -> out.writeImmutable("a", section -> records.forEach(section::write));
+        Backup first = backUp(content);
+        byte[] changed = disk.read(packs().getFirst());
+        changed[changed.length / 2] ^= 1;
+        disk.replace(packs().getFirst(), changed);
+
+        assertThatThrownBy(() -> read(first)).hasMessageContaining("damaged");
+
+        assertHas(backUp(content), records);
+        assertThat(repository.all()).filteredOn(repository::isKnownToBeDamaged).containsExactly(first);
+    }
+
+    @Test
     void a_damaged_manifest_keeps_all_packs_from_being_deleted() throws Exception {
         repository.storage().put(backUp(records(1, 100, 1)).file(), new byte[1]);
         Backup second = backUp(records(1, 100, 2));
