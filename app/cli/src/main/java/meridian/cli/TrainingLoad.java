@@ -14,6 +14,8 @@ import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -71,8 +73,16 @@ final class TrainingLoad {
                 .toList();
         try {
             TrainingLoad load = new TrainingLoad(channels);
-            for (int round = 0; round < ROUNDS; round++) {
-                load.sendRound(round);
+            int failures = 0;
+            for (int round = 0; round < ROUNDS + failures; round++) {
+                try {
+                    load.sendRound(round);
+                } catch (ExecutionException | StatusRuntimeException e) {
+                    // The run has the lowest priority, so requests time out while the machine is busy.
+                    if (Status.fromThrowable(e).getCode() != Status.Code.UNAVAILABLE || ++failures > ROUNDS) {
+                        throw e;
+                    }
+                }
                 sendJson(nodes.get(round % nodes.size()));
             }
         } finally {
@@ -87,7 +97,7 @@ final class TrainingLoad {
         repeat(2_000, 512, () -> kv().put(put()));
         repeat(1_000, 32, () -> kv().range(range(false)));
         repeat(1_000, 32, () -> kv().range(range(true)));
-        takeLocks();
+        takeLocks(round);
         // Password hashing is slow until it is compiled.
         AuthGrpc.newBlockingStub(nextChannel())
                 .userAdd(AuthUserAddRequest.newBuilder()
@@ -141,15 +151,16 @@ final class TrainingLoad {
         return transaction.build();
     }
 
-    private void takeLocks() {
+    private void takeLocks(int round) {
         ManagedChannel channel = nextChannel();
         LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(channel);
         long lease = LeaseGrpc.newBlockingStub(channel)
                 .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(3_600).build())
                 .getID();
         for (int i = 0; i < LOCKS_PER_ROUND; i++) {
-            var request =
-                    LockRequest.newBuilder().setName(Text.bytes("lock/" + i)).setLease(lease);
+            var request = LockRequest.newBuilder()
+                    .setName(Text.bytes("lock/" + round + "-" + i))
+                    .setLease(lease);
             locks.unlock(UnlockRequest.newBuilder()
                     .setKey(locks.lock(request.build()).getKey())
                     .build());
