@@ -8,9 +8,11 @@ import meridian.base.NodeId;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.CacheStats;
+import meridian.cache.engine.Eviction;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
+import meridian.component.Problem;
 
 /** The details in the cache's status. */
 record CacheStatus(
@@ -47,7 +49,23 @@ record CacheStatus(
                                 cacheCluster.primary(i).map(NodeId::name).orElse(""),
                                 caches.get(i).replicas()))
                         .toList());
-        return details.summarize(cacheCluster, memory).withDetails(details);
+        ComponentStatus status = details.summarize(cacheCluster, memory).withDetails(details);
+        if (cacheCluster.mayHaveLostWrites()) {
+            status = status.with(
+                    Problem.warning(
+                            "The cache may have lost acknowledged writes",
+                            "Most copies of a shard had no file. Check the data, or restore a backup. A restart of the node clears this warning."));
+        }
+        if (caches.stream().anyMatch(CacheStatus::isFull)) {
+            status = status.with(
+                    Problem.warning("The cache is full and refuses new data", "Delete keys, or raise cache.memory."));
+        }
+        return status;
+    }
+
+    private static boolean isFull(Cache cache) {
+        return cache.settings().eviction() == Eviction.NOEVICTION
+                && cache.usedBytes() > cache.settings().memory();
     }
 
     private ComponentStatus summarize(CacheCluster cacheCluster, long memory) {

@@ -95,6 +95,7 @@ class PersistenceTest {
             Files.delete(file);
             nodes.cluster().start();
             assertThat(nodes.request(0, "dbsize")).isEqualTo(":0");
+            nodes.awaitStatus(0, "may have lost acknowledged writes");
         }
     }
 
@@ -123,6 +124,18 @@ class PersistenceTest {
     }
 
     @Test
+    void sort_stores_a_set_in_an_order_that_a_replay_repeats() {
+        try (CacheServer server = Caches.frozen(1);
+                RespClient client = new RespClient(server.address().port())) {
+            client.request("sadd set p o n m l k j i h g f e d c b a".split(" "));
+
+            client.request("sort set by nosort limit 0 3 store list".split(" "));
+
+            assertThat(client.request("lrange", "list", "0", "-1")).isEqualTo(List.of("$a", "$b", "$c"));
+        }
+    }
+
+    @Test
     void commands_report_that_there_is_no_persistence() {
         try (CacheServer server = Caches.frozen(1);
                 RespClient client = new RespClient(server.address().port())) {
@@ -145,6 +158,7 @@ class PersistenceTest {
             assertThat(client.request("set", "k", "v").toString()).startsWith("-OOM");
             assertThat(client.request("exec").toString()).startsWith("-EXECABORT");
             assertThat(client.request("dbsize")).isEqualTo(":200");
+            assertThat(nodes.status(0)).contains("The cache is full").doesNotContain("may have lost");
         }
     }
 

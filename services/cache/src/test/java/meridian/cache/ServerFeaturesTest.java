@@ -163,4 +163,15 @@ class ServerFeaturesTest {
                 .asString()
                 .startsWith("-ERR Script aborted");
     }
+
+    @Test
+    void select_in_a_script_does_not_change_the_database_of_its_caller() {
+        try (CacheServer own = Caches.frozen(1);
+                RespClient caller = new RespClient(own.address().port())) {
+            assertThat(caller.request("eval", "redis.call('select', 5) return redis.call('incr', 'k')", "0"))
+                    .isEqualTo(":1");
+
+            assertThat(caller.request("exists", "k")).isEqualTo(":0");
+        }
+    }
 }

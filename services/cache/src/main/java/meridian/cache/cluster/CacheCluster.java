@@ -315,6 +315,11 @@ public final class CacheCluster {
         return cluster == null ? Health.READY : cluster.placement.health();
     }
 
+    /** See {@link ShardRole#mayHaveLostWrites}. */
+    public boolean mayHaveLostWrites() {
+        return cluster != null && cluster.shards.stream().anyMatch(ShardRole::mayHaveLostWrites);
+    }
+
     /** How many shards have their primary or a replica on a node, and could be elsewhere. For any thread. */
     public long movableShards(NodeId node) {
         return cluster == null ? 0 : cluster.placement.movableShards(node);

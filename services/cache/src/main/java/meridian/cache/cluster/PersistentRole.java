@@ -146,6 +146,11 @@ final class PersistentRole implements ShardRole {
     }
 
     @Override
+    public boolean mayHaveLostWrites() {
+        return shard.mayHaveLostWrites();
+    }
+
+    @Override
     public boolean needs(NodeId node) {
         return voters.contains(node.name());
     }

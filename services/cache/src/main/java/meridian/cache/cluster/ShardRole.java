@@ -43,5 +43,10 @@ sealed interface ShardRole permits LocalShard, PersistentRole {
     /** For any thread. */
     CacheCluster.Lag lag();
 
+    /** Whether it may have lost writes that it had fsynced. For any thread. */
+    default boolean mayHaveLostWrites() {
+        return false;
+    }
+
     ShardMap.Holding holding();
 }

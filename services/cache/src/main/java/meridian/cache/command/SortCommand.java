@@ -92,7 +92,14 @@ final class SortCommand {
                 }
                 yield all;
             }
-            case ByteSet set -> set.all();
+            case ByteSet set -> {
+                List<byte[]> all = set.all();
+                if (target != null) {
+                    // Replicas and restarted nodes repeat the command, and their sets have another order.
+                    all.sort(Arrays::compareUnsigned);
+                }
+                yield all;
+            }
             case SortedSet set ->
                 new ArrayList<>(set.range(0, set.size()).stream()
                         .map(SortedSet.Item::bytes)

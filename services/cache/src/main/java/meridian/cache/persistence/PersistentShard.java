@@ -39,6 +39,7 @@ public final class PersistentShard implements Persistence {
     private boolean awaitsStore;
     private long polls;
     private long nextElection;
+    private volatile boolean electedWithoutQuorum;
 
     // As a replica.
     private String servingPrimary = "";
@@ -126,6 +127,7 @@ public final class PersistentShard implements Persistence {
 
     private void promote(Election won) {
         if (!won.hasQuorum() && !host.isRestoring()) {
+            electedWithoutQuorum = true;
             LOG.warn(
                     "Most of the voters {} have no {}: continuing with the newest remaining copy",
                     won.quorum().voters(),
@@ -261,6 +263,11 @@ public final class PersistentShard implements Persistence {
 
     public long uncommittedWrites() {
         return primary == null ? 0 : primary.uncommittedWrites();
+    }
+
+    /** Whether this process became the primary when most voters had lost their files. For any thread. */
+    public boolean mayHaveLostWrites() {
+        return electedWithoutQuorum;
     }
 
     public Optional<String> corruption() {

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
+import meridian.cache.engine.Database;
 import org.luaj.vm2.Globals;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
@@ -231,6 +232,7 @@ final class Scripts {
         Globals environment = new Globals();
         environment.debuglib = limits;
         environment.setmetatable(Protection.METATABLE);
+        Database selected = call.db();
         try {
             UndoLog.atomically(() -> limits.enforce(() -> redis.serve(() -> {
                 try {
@@ -243,6 +245,8 @@ final class Scripts {
             throw new CommandError("ERR " + e.getMessage() + "; its writes were rolled back. script: " + name);
         } catch (StackOverflowError _) {
             throw new CommandError("ERR Script aborted: stack overflow; its writes were rolled back. script: " + name);
+        } finally {
+            call.client().use(selected);
         }
     }
 
