@@ -121,7 +121,7 @@ class TopicBackupTest {
         Set<GroupBackup> before = groups.get();
         MemoryBackup backup = new MemoryBackup("topic").take(cluster.node(0));
         commands.done("kafka queue delete jobs");
-        await(Set.of(), groups::get);
+        await(Set.of(), groups);
 
         backup.restore(cluster.node(0), "jobs", "jobs");
 
