@@ -67,15 +67,16 @@ class OneServerTest {
 
     @Test
     void a_client_without_a_login_reads_nothing() throws Exception {
-        try (ZooKeeper stranger = servers.client(0)) {
-            assertThatThrownBy(() -> stranger.exists("/", false)).isInstanceOf(KeeperException.NoAuthException.class);
+        try (ZooKeeper unauthenticated = servers.client(0)) {
+            assertThatThrownBy(() -> unauthenticated.exists("/", false))
+                    .isInstanceOf(KeeperException.NoAuthException.class);
         }
     }
 
     @Test
     void a_wrong_password_fails() throws Exception {
-        try (ZooKeeper stranger = servers.client(0, "root:wrong")) {
-            await(ZooKeeper.States.AUTH_FAILED, stranger::getState);
+        try (ZooKeeper unauthenticated = servers.client(0, "root:wrong")) {
+            await(ZooKeeper.States.AUTH_FAILED, unauthenticated::getState);
         }
     }
 
