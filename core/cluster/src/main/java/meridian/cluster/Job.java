@@ -26,7 +26,7 @@ public final class Job implements AutoCloseable {
 
     private final String component;
     private final String name;
-    private final Supplier<OptionalLong> leadership;
+    private final Leadership leadership;
     private final Jobs.LeaderTask task;
     private final JobScheduler scheduler;
     private final Backoff backoff;
@@ -45,11 +45,17 @@ public final class Job implements AutoCloseable {
     private int failures;
     private String error = "";
 
+    /**
+     * @param term empty while the job must not run
+     * @param announced whether {@link JobScheduler#roleChanged} reports a new term, so that a follower need not poll
+     */
+    record Leadership(Supplier<OptionalLong> term, boolean announced) {}
+
     Job(
             String component,
             String name,
             Duration interval,
-            Supplier<OptionalLong> leadership,
+            Leadership leadership,
             Jobs.LeaderTask task,
             JobScheduler scheduler) {
         this.component = component;
@@ -100,6 +106,10 @@ public final class Job implements AutoCloseable {
                 scheduler.execute(() -> run(current.getAsLong()));
             } else {
                 failures = 0;
+                if (leadership.announced) {
+                    scheduler.awaitRoleChange(this);
+                    return;
+                }
             }
             schedule(LEADER_POLL);
         }
@@ -108,7 +118,7 @@ public final class Job implements AutoCloseable {
     /** A group that is being closed or replaced may throw. */
     private OptionalLong currentTerm() {
         try {
-            return leadership.get();
+            return leadership.term.get();
         } catch (RuntimeException e) {
             LOG.debug("Failed to get the leader for job {} of {}", name, component, e);
             return OptionalLong.empty();

@@ -3,6 +3,8 @@ package meridian.cluster;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -19,6 +21,9 @@ public final class JobScheduler implements AutoCloseable {
     private final ExecutorService workers = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("job-", 0).daemon().factory());
 
+    /** The jobs that wait for this node to lead the default space. Confined to the timer. */
+    private final Set<Job> standby = new HashSet<>();
+
     private final MeterRegistry meters;
     private final Randomness randomness;
 
@@ -30,6 +35,20 @@ public final class JobScheduler implements AutoCloseable {
 
     Future<?> after(Duration delay, Runnable action) {
         return timer.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Call on the timer's thread. */
+    void awaitRoleChange(Job job) {
+        standby.removeIf(Job::isClosed);
+        standby.add(job);
+    }
+
+    /** Call when this node's role in the default space has changed. Does not block. */
+    public void roleChanged() {
+        timer.execute(() -> {
+            standby.forEach(Job::trigger);
+            standby.clear();
+        });
     }
 
     void execute(Runnable work) {

@@ -45,7 +45,7 @@ public final class Jobs implements AutoCloseable {
 
     /** As {@link #every}, but only while this node leads the default space. */
     public Job onLeader(String name, Duration interval, LeaderTask task) {
-        return onLeader(name, interval, defaultGroup, task);
+        return start(name, interval, new Job.Leadership(() -> term(defaultGroup.get()), true), task);
     }
 
     /** As above, for the leader of another group. */
@@ -58,7 +58,11 @@ public final class Jobs implements AutoCloseable {
     }
 
     Job start(String name, Duration interval, Supplier<OptionalLong> term, LeaderTask task) {
-        Job job = new Job(component, name, interval, term, task, scheduler);
+        return start(name, interval, new Job.Leadership(term, false), task);
+    }
+
+    Job start(String name, Duration interval, Job.Leadership leadership, LeaderTask task) {
+        Job job = new Job(component, name, interval, leadership, task, scheduler);
         jobs.removeIf(Job::isClosed);
         jobs.add(job);
         if (closed) {

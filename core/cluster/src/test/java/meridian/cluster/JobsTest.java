@@ -67,6 +67,37 @@ class JobsTest {
     }
 
     @Test
+    void a_follower_waits_for_a_role_change_instead_of_polling() throws InterruptedException {
+        AtomicReference<OptionalLong> term = new AtomicReference<>(OptionalLong.empty());
+        Semaphore checks = new Semaphore(0);
+        Semaphore polls = new Semaphore(0);
+        jobs.start(
+                "waits",
+                NEVER,
+                new Job.Leadership(
+                        () -> {
+                            checks.release();
+                            return term.get();
+                        },
+                        true),
+                current -> events.add("term " + current));
+        jobs.start(
+                "polls",
+                NEVER,
+                () -> {
+                    polls.release();
+                    return OptionalLong.empty();
+                },
+                _ -> {});
+        polls.acquire(2);
+        assertThat(checks.availablePermits()).isOne();
+
+        term.set(OptionalLong.of(3));
+        scheduler.roleChanged();
+        assertThat(events.take()).isEqualTo("term 3");
+    }
+
+    @Test
     void a_job_that_keeps_failing_is_reported_until_it_succeeds() throws InterruptedException {
         AtomicInteger runs = new AtomicInteger();
         jobs.every("job", Duration.ofMillis(1), () -> {

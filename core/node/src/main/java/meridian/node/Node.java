@@ -176,6 +176,7 @@ public final class Node implements AutoCloseable {
         startComponents(true);
         ReplicatedStore store = openStore(folder, transport, context.ports());
         context.offer(GroupControl.class, store.control());
+        store.control().onRoleChange(context.use(JobScheduler.class)::roleChanged);
         context.offer(RaftConfig.class, raftConfig(folder));
         context.offer(StoreConfig.class, config.store().limits());
         context.offer(AccessConfig.class, config.access());

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
@@ -40,6 +41,7 @@ final class Membership {
     private final ClusterBootstrap bootstrap;
     private final Transport transport;
     private final ClientId client = ClientId.randomId();
+    private final Supplier<List<Member>> members;
 
     Membership(
             RaftServer server,
@@ -55,11 +57,12 @@ final class Membership {
         this.machine = machine;
         this.retries = retries;
         this.bootstrap = bootstrap;
+        this.members = new Memo<>(division::getRaftConf, Peers::members);
         this.transport = transport;
     }
 
     List<Member> members() {
-        return Peers.members(division.getRaftConf());
+        return members.get();
     }
 
     /** Whether the group committed these members, rather than this node only receiving them at bootstrap. */

@@ -41,6 +41,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private static final long ERROR_PAUSE_MILLIS_MIN = 10;
     private static final long ERROR_PAUSE_MILLIS_MAX = 500;
     private static final long SNAPSHOT_PAUSE_MILLIS = 100;
+    private static final long IDLE_MILLIS = 60_000;
     /** This many of the newest entries are always in the log's cache, so reading them needs no disk access. */
     private static final long AT_ONCE_MAX = 8;
     /** For this long after a linearizable read on a follower, it gets commit updates immediately. */
@@ -51,6 +52,9 @@ final class PipelinedAppender extends LogAppenderBase {
 
     /** Replaces the thread that Ratis would start for each follower of each group. */
     private final PooledLoop loop = new PooledLoop(this::turn);
+
+    private final SharedHeartbeats heartbeats;
+    private final Runnable heartbeatSender = this::sendSharedHeartbeat;
 
     /** Guards the fields below together with the follower's next index. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -73,6 +77,7 @@ final class PipelinedAppender extends LogAppenderBase {
             RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, int appendsInFlightMax) {
         super(server, leaderState, follower);
         this.appendsInFlightMax = appendsInFlightMax;
+        this.heartbeats = SharedHeartbeats.every(server.properties().minRpcTimeoutMs() / 2);
         getServerRpc().register(this);
     }
 
@@ -108,10 +113,12 @@ final class PipelinedAppender extends LogAppenderBase {
     @Override
     public void start() {
         loop.start();
+        heartbeats.add(heartbeatSender);
     }
 
     @Override
     public CompletableFuture<LifeCycle.State> stopAsync() {
+        heartbeats.remove(heartbeatSender);
         return super.stopAsync().thenCombine(loop.stop(), (state, _) -> state);
     }
 
@@ -153,6 +160,30 @@ final class PipelinedAppender extends LogAppenderBase {
         while (isRunning() && mayAppend() && sendEntries()) {}
         if (isRunning() && (getHeartbeatWaitTimeMs() <= 0 || isCommitNews())) {
             sendHeartbeat();
+        }
+    }
+
+    /** Whether the follower has all entries. Then the loop leaves the heartbeats to the shared timer. */
+    private boolean isIdle() {
+        return locked(() -> !probing && errorsInARow == 0 && appendsInFlight == 0 && !hasAppendEntries());
+    }
+
+    private void sendSharedHeartbeat() {
+        if (!lock.tryLock()) {
+            loop.wake();
+            return;
+        }
+        try {
+            if (isRunning() && isIdle()) {
+                sendHeartbeat();
+            } else {
+                loop.wake();
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("Failed to send a heartbeat to {}", getFollowerId(), e);
+            loop.wake();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -405,6 +436,9 @@ final class PipelinedAppender extends LogAppenderBase {
 
     /** Entries that could not be read just now are tried again soon; everything else wakes the loop or is the next heartbeat. */
     private long waitMillis() {
+        if (isIdle()) {
+            return IDLE_MILLIS;
+        }
         return mayAppend() ? 1 : Math.max(1, getHeartbeatWaitTimeMs());
     }
 

@@ -20,6 +20,7 @@ import meridian.access.AccessConfig;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.base.Bytes;
+import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.ClusterMember;

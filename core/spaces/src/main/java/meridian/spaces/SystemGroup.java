@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.access.AccessConfig;
+import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.raft.Member;

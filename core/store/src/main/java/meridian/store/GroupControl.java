@@ -7,6 +7,7 @@ import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Replicator;
+import meridian.raft.Role;
 import meridian.store.shard.ReplicaServer;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.ResultCodec;
@@ -70,6 +71,22 @@ public final class GroupControl {
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onFeatureLevelChange(Runnable listener) {
         onChange(this::featureLevel, listener);
+    }
+
+    /** @param listener must not block */
+    public void onRoleChange(Runnable listener) {
+        engine.machine.listen(new AppliedListener() {
+            @Override
+            public void applied(Changes changes) {}
+
+            @Override
+            public void replaced() {}
+
+            @Override
+            public void roleChanged(Role role, long term) {
+                listener.run();
+            }
+        });
     }
 
     private void onChange(Supplier<Object> value, Runnable listener) {

@@ -325,6 +325,12 @@ public final class ReplicatedStore implements Store {
     }
 
     @Override
+    public long accessRevision() {
+        require(StoreAuthorizer::login);
+        return engine.machine.access().revision();
+    }
+
+    @Override
     public Load load() {
         require(StoreAuthorizer::login);
         return engine.load();

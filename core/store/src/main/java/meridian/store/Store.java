@@ -132,6 +132,11 @@ public interface Store extends AutoCloseable {
         return status().group();
     }
 
+    /** As {@link #group}. */
+    default long accessRevision() {
+        return status().accessRevision();
+    }
+
     Load load();
 
     /** Reserves membership for a node that has not started yet; it joins by itself when it starts. */

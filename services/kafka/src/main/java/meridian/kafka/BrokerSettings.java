@@ -39,6 +39,7 @@ final class BrokerSettings {
     /** Small defaults, since the node runs other services. {@code kafka.settings} overrides them. */
     private static final Map<String, String> SMALL = Map.ofEntries(
             Map.entry("num.network.threads", "2"),
+            Map.entry(of(CONTROLLERS, "num.network.threads"), "1"),
             Map.entry("num.io.threads", "4"),
             Map.entry("background.threads", "2"),
             Map.entry("num.recovery.threads.per.data.dir", "1"),

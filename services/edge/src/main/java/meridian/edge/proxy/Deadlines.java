@@ -1,6 +1,9 @@
 package meridian.edge.proxy;
 
 import java.time.Duration;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import meridian.base.OnDemandTimer;
 import meridian.base.Ticker;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Deadlines {
     private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
-    static final Duration EVERY = Duration.ofMillis(100);
+    private static final Duration EVERY = Duration.ofMillis(100);
 
     /** A poll this late means that the loop was stalled, and has not yet read what arrived meanwhile. */
     private static final long LATE_NANOS = 2 * EVERY.toNanos();
@@ -21,12 +24,13 @@ public final class Deadlines {
     private static final long NEVER_NANOS = Duration.ofDays(365).toNanos();
 
     private final Ticker ticker;
+    private final OnDemandTimer timer;
     private @Nullable Deadline first;
     private long polled;
     private boolean isForgiving;
 
-    /** The creator must poll them on their loop at that interval. */
-    Deadlines(Ticker ticker) {
+    Deadlines(Ticker ticker, ScheduledExecutorService loop) {
+        this.timer = new OnDemandTimer(task -> loop.schedule(task, EVERY.toNanos(), TimeUnit.NANOSECONDS), this::poll);
         this.ticker = ticker;
         this.polled = ticker.nanos();
     }
@@ -43,17 +47,19 @@ public final class Deadlines {
             first.previous = deadline;
         }
         first = deadline;
+        timer.start();
         return deadline;
     }
 
     /** After a stall of the loop, peers get until the next poll, but not after each of many stalls. */
-    void poll() {
+    private boolean poll() {
         long now = now();
         isForgiving = now - polled > LATE_NANOS && !isForgiving;
         polled = now;
         if (!isForgiving) {
             endUntil(now);
         }
+        return first != null;
     }
 
     private void endUntil(long now) {

@@ -52,8 +52,7 @@ public final class Proxy {
      */
     public Proxy(Loops loops, Supplier<ConfigSnapshot> plans, BooleanSupplier draining, Ticker ticker, Clock clock) {
         for (EventLoop loop : loops.all()) {
-            Deadlines deadlines = new Deadlines(ticker);
-            loops.every(loop, Deadlines.EVERY, deadlines::poll);
+            Deadlines deadlines = new Deadlines(ticker, loop);
             OriginDialer dialer = new OriginDialer(loops.client(loop), plans);
             OriginPool origins = new OriginPool(dialer, deadlines);
             contexts.put(

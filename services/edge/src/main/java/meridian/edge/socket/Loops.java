@@ -10,7 +10,6 @@ import io.netty.channel.unix.UnixChannelOption;
 import io.netty.resolver.dns.DnsAddressResolverGroup;
 import io.netty.resolver.dns.DnsNameResolverBuilder;
 import java.net.StandardSocketOptions;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -48,11 +47,6 @@ public final class Loops implements AutoCloseable {
 
     public List<EventLoop> all() {
         return sockets.loops().all();
-    }
-
-    /** Schedules a periodic task on one of the loops. */
-    public void every(EventLoop loop, Duration pause, Runnable task) {
-        sockets.every(loop, pause, task);
     }
 
     /** A non-blocking name resolver. */

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import meridian.edge.proxy.Deadlines.Deadline;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DeadlinesTest {
@@ -17,15 +16,8 @@ class DeadlinesTest {
     private long now;
     private boolean isOver;
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final Deadlines deadlines = new Deadlines(() -> now);
+    private final Deadlines deadlines = new Deadlines(() -> now, channel.eventLoop());
     private final Deadline deadline = deadlines.begin(() -> isOver = true);
-
-    @BeforeEach
-    void poll() {
-        channel.eventLoop()
-                .scheduleWithFixedDelay(
-                        deadlines::poll, POLL_INTERVAL.toNanos(), POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
-    }
 
     @AfterEach
     void close() {
@@ -36,6 +28,19 @@ class DeadlinesTest {
         now += time.toNanos();
         channel.advanceTimeBy(time.toNanos(), TimeUnit.NANOSECONDS);
         channel.runScheduledPendingTasks();
+    }
+
+    @Test
+    void the_timer_runs_only_while_there_are_timeouts() {
+        deadline.stop();
+        pass(POLL_INTERVAL);
+        assertThat(channel.runScheduledPendingTasks())
+                .as("the time to the next task")
+                .isNegative();
+
+        deadlines.begin(() -> isOver = true).in(POLL_INTERVAL);
+        pass(POLL_INTERVAL);
+        assertThat(isOver).isTrue();
     }
 
     @Test

@@ -60,12 +60,12 @@ public final class LeaderWatch implements Runnable {
     }
 
     private void poll() {
-        Store.StoreStatus status = store.status();
-        if (status.accessRevision() != accessRevision) {
-            accessRevision = status.accessRevision();
+        long revision = store.accessRevision();
+        if (revision != accessRevision) {
+            accessRevision = revision;
             streams.checkPermissions();
         }
-        Replicator.Status group = status.group();
+        Replicator.Status group = store.group();
         term = group.term();
         boolean led = group.leader().isPresent() && group.sinceLeaderContact().compareTo(times.leaderTimeout()) <= 0;
         checksWithoutLeader = led ? 0 : checksWithoutLeader + 1;

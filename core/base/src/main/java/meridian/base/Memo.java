@@ -1,4 +1,4 @@
-package meridian.spaces;
+package meridian.base;
 
 import java.util.Map;
 import java.util.function.Function;
@@ -6,12 +6,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Remembers a function's result for its last argument, by identity. */
-final class Memo<A, R> implements Supplier<R> {
+public final class Memo<A, R> implements Supplier<R> {
     private final Supplier<A> argument;
     private final Function<A, R> function;
     private volatile Map.@Nullable Entry<A, R> last;
 
-    Memo(Supplier<A> argument, Function<A, R> function) {
+    public Memo(Supplier<A> argument, Function<A, R> function) {
         this.argument = argument;
         this.function = function;
     }
