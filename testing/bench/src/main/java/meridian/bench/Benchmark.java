@@ -159,6 +159,7 @@ public final class Benchmark {
         if (options.record()) {
             write(home.resolve("docs/benchmarks/" + benchmark + ".md"), report.markdown(), progress);
             write(home.resolve("docs/benchmarks/data/" + benchmark + ".json"), json + "\n", progress);
+            ChartCommand.draw(home);
         }
         out.println(
                 switch (options.output()) {

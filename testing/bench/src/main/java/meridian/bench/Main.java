@@ -17,6 +17,8 @@ import meridian.bench.kafka.LogCommand;
 import meridian.bench.lock.LocksCommand;
 import meridian.bench.lock.ZooKeeperCommand;
 import meridian.bench.messaging.MessagingCommand;
+import meridian.bench.mixed.IdleCommand;
+import meridian.bench.mixed.MixedCommand;
 import meridian.bench.query.QueryCommand;
 import meridian.bench.regions.RegionsCommand;
 import meridian.bench.regions.ShardsCommand;
@@ -54,6 +56,9 @@ import picocli.CommandLine.Model.OptionSpec;
             SqlCommand.class,
             ZooKeeperCommand.class,
             AutoscaleCommand.class,
+            IdleCommand.class,
+            MixedCommand.class,
+            ChartCommand.class,
             LoadCommand.class
         })
 public final class Main {

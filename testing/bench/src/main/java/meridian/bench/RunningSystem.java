@@ -1,6 +1,7 @@
 package meridian.bench;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.base.Address;
 
 /** A cluster that was started for a benchmark. */
@@ -13,6 +14,15 @@ public interface RunningSystem extends AutoCloseable {
 
     /** The processes whose cost counts, in endpoint order. Call it once the cluster serves. */
     List<Long> processIds();
+
+    /** With their child processes, such as Kafka's brokers. */
+    default List<Long> allProcessIds() {
+        Stream<Long> children = processIds().stream()
+                .flatMap(id -> ProcessHandle.of(id).stream())
+                .flatMap(ProcessHandle::descendants)
+                .map(ProcessHandle::pid);
+        return Stream.concat(processIds().stream(), children).distinct().toList();
+    }
 
     /** Stops the processes that the start began, and no others. Closing twice does nothing. */
     @Override

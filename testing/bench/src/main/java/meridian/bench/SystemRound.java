@@ -11,6 +11,7 @@ import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.bench.process.ProcessUsage;
 import meridian.bench.process.Profiler;
+import meridian.bench.process.ThreadUsage;
 import meridian.bench.report.LoadResults;
 import meridian.bench.report.Measure;
 import meridian.bench.report.Sample;
@@ -106,17 +107,31 @@ final class SystemRound {
 
     /** For load that this process generates. */
     private Sample sample(Measure measure, Supplier<Window> load) {
-        List<Long> generator = List.of(ProcessHandle.current().pid());
-        ProcessUsage serverBefore = ProcessUsage.of(running.processIds());
-        ProcessUsage generatorBefore = ProcessUsage.of(generator);
+        Meter meter = new Meter(List.of(ProcessHandle.current().pid()));
         Window window = load.get();
-        ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
-        return reported(
-                measure,
-                sample(
-                        measure,
-                        LoadResults.of(
-                                window, server, ProcessUsage.of(generator).since(generatorBefore))));
+        return reported(measure, sample(measure, meter.finish(() -> window)));
+    }
+
+    /** Measures what the system and the load generator use from now on. */
+    private final class Meter {
+        private final List<Long> servers = running.allProcessIds();
+        private final ThreadUsage threadsBefore = ThreadUsage.of(servers);
+        private final ProcessUsage serversBefore = ProcessUsage.of(servers);
+        private final List<Long> generator;
+        private final ProcessUsage generatorBefore;
+
+        Meter(List<Long> generator) {
+            this.generator = generator;
+            this.generatorBefore = ProcessUsage.of(generator);
+        }
+
+        /** @param closeWindow may stop the generator */
+        LoadResults finish(Supplier<Window> closeWindow) {
+            ProcessUsage used = ProcessUsage.of(servers).since(serversBefore);
+            ProcessUsage load = ProcessUsage.of(generator).since(generatorBefore);
+            return LoadResults.of(
+                    closeWindow.get(), used, ThreadUsage.of(servers).since(threadsBefore), load);
+        }
     }
 
     private List<Address> targets() {
@@ -156,15 +171,11 @@ final class SystemRound {
     private LoadResults measure(Workload workload, List<Address> targets, Address leader) {
         try (Traffic traffic = workload.begin(targets, ticker)) {
             traffic.run(plan.schedule().settle());
-            List<Long> generator = traffic.processIds();
             try (Profiler.Recording _ = profile(workload, leader)) {
-                ProcessUsage serverBefore = ProcessUsage.of(running.processIds());
-                ProcessUsage generatorBefore = ProcessUsage.of(generator);
                 traffic.openWindow();
+                Meter meter = new Meter(traffic.processIds());
                 traffic.run(plan.schedule().window());
-                ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
-                ProcessUsage load = ProcessUsage.of(generator).since(generatorBefore);
-                return LoadResults.of(traffic.closeWindow(), server, load);
+                return meter.finish(traffic::closeWindow);
             }
         }
     }

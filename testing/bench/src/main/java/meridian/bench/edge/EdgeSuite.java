@@ -51,7 +51,7 @@ record EdgeSuite(double rate, List<ListenerKind> doors, H2load.Tool tool, Ticker
         Measure keepAlive = new Measure(
                 "http1-1k",
                 CPU_MICROS,
-                new Goal.RatioAtMost(1.5),
+                new Goal.RatioAtMost(1.1),
                 Map.of(SpringGateway.NAME, new Goal.RatioAtMost(0.4)));
         return Stream.of(
                         new HttpWorkload(keepAlive, Kind.KEEP_ALIVE, rate, tool),

@@ -27,10 +27,10 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
     @Override
     public List<Workload> workloads() {
         return List.of(
-                new KeyValueWorkload(throughput("puts-1000-clients", 2.0), Kind.PUT, 1000, space, access),
+                new KeyValueWorkload(throughput("puts-1000-clients", 2.5), Kind.PUT, 1000, space, access),
                 new KeyValueWorkload(throughput("puts-64-clients", 2.0), Kind.PUT, 64, space, access),
                 new KeyValueWorkload(
-                        new Measure("put-latency-1-client", MEDIAN_MILLIS, new Goal.RatioAtMost(1.2)),
+                        new Measure("put-latency-1-client", MEDIAN_MILLIS, new Goal.RatioAtMost(0.9)),
                         Kind.PUT,
                         1,
                         space,

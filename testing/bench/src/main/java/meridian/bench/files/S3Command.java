@@ -13,6 +13,7 @@ import meridian.bench.etcd.EtcdCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code bench files}. */
@@ -22,6 +23,11 @@ public final class S3Command implements Callable<Integer> {
     @Mixin
     private RunOptions options = new RunOptions();
 
+    @Option(
+            names = "--minio",
+            description = "compare one node with MinIO instead, under load from wrk; needs up to 100 GB of disk")
+    private boolean minio;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
@@ -29,16 +35,20 @@ public final class S3Command implements Callable<Integer> {
     public Integer call() {
         System.setProperty("http.maxConnections", "256");
         Path home = EtcdCommand.home();
+        S3Suite direct = new S3Suite(0);
+        Peer peer = minio
+                ? new Peer(MinioSystem.NAME, MinioSystem::installed, new WrkSuite(direct, home))
+                : new Peer(CephSystem.NAME, () -> new CephSystem(home), direct);
         new Benchmark(
-                        "files",
-                        List.of(new Peer(CephSystem.NAME, () -> new CephSystem(home), new S3Suite(0))),
+                        minio ? "files-minio" : "files",
+                        List.of(peer),
                         options,
-                        work -> MeridianSystem.cluster(home, work),
+                        work -> minio ? new MeridianSystem(home, work, 1, "") : MeridianSystem.cluster(home, work),
                         home,
                         Machine.clock(),
                         Machine.ticker())
                 .run(
-                        S3Suite.MERIDIAN,
+                        minio ? new WrkSuite(S3Suite.MERIDIAN, home) : S3Suite.MERIDIAN,
                         new Progress(spec.commandLine().getErr()),
                         spec.commandLine().getOut());
         return 0;

@@ -40,13 +40,13 @@ public record S3Suite(int portStep) implements Suite, Protocol {
     /** A node's S3 port is this far from its etcd client port. */
     public static final S3Suite MERIDIAN = new S3Suite(8);
 
-    private static final ObjectName BUCKET = new ObjectName("bench", "");
+    static final ObjectName BUCKET = new ObjectName("bench", "");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final List<Integer> KIBIBYTES = List.of(4, 1 << 10, 64 << 10);
     private static final int CLIENTS = 32;
     private static final int LISTED = 1000;
 
-    private S3Client client(List<Address> endpoints) {
+    S3Client client(List<Address> endpoints) {
         return new S3Client(
                 URI.create("http://127.0.0.1:" + (endpoints.getFirst().port() + portStep)),
                 AccessKey.OPEN,

@@ -33,11 +33,15 @@ public final class LogCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
+    public static Suite meridianSuite() {
+        return new LogSuite(new Kafka(BEHIND_CLIENTS, Machine.ticker()), true);
+    }
+
     @Override
     public Integer call() {
         Ticker ticker = Machine.ticker();
         Path home = EtcdCommand.home();
-        Suite suite = new LogSuite(new Kafka(BEHIND_CLIENTS, ticker), true);
+
         Peer kafka = new Peer(KafkaSystem.NAME, KafkaSystem::new, new LogSuite(new Kafka(0, ticker), false));
         new Benchmark(
                         "log",
@@ -48,7 +52,7 @@ public final class LogCommand implements Callable<Integer> {
                         Machine.clock(),
                         ticker)
                 .run(
-                        suite,
+                        meridianSuite(),
                         new Progress(spec.commandLine().getErr()),
                         spec.commandLine().getOut());
         return 0;

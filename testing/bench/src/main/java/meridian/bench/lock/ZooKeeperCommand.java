@@ -15,6 +15,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import meridian.base.Address;
+import meridian.base.Machine;
 import meridian.bench.BenchFailure;
 import meridian.bench.RunningSystem;
 import meridian.bench.etcd.EtcdCommand;
@@ -64,7 +65,7 @@ public final class ZooKeeperCommand implements Callable<Integer> {
             IntConsumer next = code -> {
                 if (code != 0) {
                     done.completeExceptionally(KeeperException.create(KeeperException.Code.get(code)));
-                } else if (System.nanoTime() < deadline) {
+                } else if (Machine.ticker().nanos() < deadline) {
                     repeat(write, deadline, count + 1, done);
                 } else {
                     done.complete(count);
@@ -110,9 +111,9 @@ public final class ZooKeeperCommand implements Callable<Integer> {
     private static double firstUse(LocalCluster cluster) {
         cluster.run("down");
         cluster.run("up --fresh");
-        long start = System.nanoTime();
+        long start = Machine.ticker().nanos();
         Session session = Session.open(NODES.getFirst());
-        double time = (System.nanoTime() - start) / 1e9;
+        double time = (Machine.ticker().nanos() - start) / 1e9;
         try {
             session.client.close();
         } catch (InterruptedException _) {
@@ -128,7 +129,7 @@ public final class ZooKeeperCommand implements Callable<Integer> {
     }
 
     private double throughput(List<Session> sessions, boolean write, int depth) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        long deadline = Machine.ticker().nanos() + Duration.ofSeconds(seconds).toNanos();
         List<CompletableFuture<Long>> chains = new ArrayList<>();
         for (int i = 0; i < depth * sessions.size(); i++) {
             chains.add(new CompletableFuture<>());

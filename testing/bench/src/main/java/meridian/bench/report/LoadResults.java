@@ -3,6 +3,7 @@ package meridian.bench.report;
 import java.util.Locale;
 import java.util.Map;
 import meridian.bench.process.ProcessUsage;
+import meridian.bench.process.ThreadUsage;
 
 /**
  * The results of one window.
@@ -11,6 +12,7 @@ import meridian.bench.process.ProcessUsage;
  * @param generatorMicrosPerOperation CPU time of the load generator, which shares the machine
  * @param residentMegabytes memory of all nodes at the end of the window
  * @param errors the count of each error text
+ * @param threads see {@link ThreadUsage#shares}
  */
 public record LoadResults(
         long operations,
@@ -22,13 +24,14 @@ public record LoadResults(
         double serverMicrosPerOperation,
         double generatorMicrosPerOperation,
         double residentMegabytes,
-        Map<String, Long> errors) {
+        Map<String, Long> errors,
+        String threads) {
     public LoadResults {
         errors = Map.copyOf(errors);
     }
 
     /** The usages are what was spent during the window. */
-    public static LoadResults of(Window window, ProcessUsage servers, ProcessUsage generator) {
+    public static LoadResults of(Window window, ProcessUsage servers, ThreadUsage threads, ProcessUsage generator) {
         double operations = Math.max(1, window.operations());
         return new LoadResults(
                 window.operations(),
@@ -40,7 +43,8 @@ public record LoadResults(
                 servers.cpuMicros() / operations,
                 generator.cpuMicros() / operations,
                 servers.residentBytes() / 1e6,
-                window.errors());
+                window.errors(),
+                threads.shares());
     }
 
     String text() {

@@ -48,7 +48,7 @@ public record Report(
             page.append(ratios().markdown()).append('\n');
         }
         page.append("Medians over the rounds:\n\n").append(metrics().markdown()).append(errors());
-        page.append('\n').append(howToRead());
+        page.append('\n').append(howToRead()).append(threads());
         page.append("\n## Machine and settings\n\n").append(facts(machine)).append(facts(settings));
         systems.forEach((name, facts) ->
                 page.append(String.format("- %s %s, first node: `%s`%n", name, facts.version(), facts.commandLine())));
@@ -62,6 +62,20 @@ public record Report(
                 system, JIT compiler and garbage collector included; memory is the sum of their resident sizes. The \
                 load generator runs on the same machine.
                 """, comparison.subject(), arrivals);
+    }
+
+    private String threads() {
+        String lines = comparison.measures().stream()
+                .flatMap(measure -> comparison.samples(measure, comparison.subject()).reversed().stream()
+                        .limit(1))
+                .flatMap(sample ->
+                        sample.load().stream().map(load -> "- " + sample.measure() + ": " + load.threads() + "\n"))
+                .collect(Collectors.joining());
+        return lines.isEmpty()
+                ? ""
+                : "\n## Threads\n\nEach pool's share of " + comparison.subject()
+                        + "'s CPU time in the last round; in brackets its active threads, and the share of the busiest one.\n\n"
+                        + lines;
     }
 
     private boolean compares() {

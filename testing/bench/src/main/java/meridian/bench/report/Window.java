@@ -23,7 +23,7 @@ public record Window(Histogram latencies, Duration length, Map<String, Long> err
         return latencies.getTotalCount();
     }
 
-    double operationsPerSecond() {
+    public double operationsPerSecond() {
         return operations() * 1e9 / length.toNanos();
     }
 

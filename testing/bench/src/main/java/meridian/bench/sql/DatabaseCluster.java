@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.Machine;
 import meridian.bench.BenchFailure;
 import meridian.bench.process.ChildProcess;
 
@@ -43,16 +44,16 @@ abstract class DatabaseCluster {
         recover();
         CompletableFuture<?> injected = CompletableFuture.runAsync(
                 fault, CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread));
-        long last = System.nanoTime();
+        long last = Machine.ticker().nanos();
         long longest = 0;
-        for (boolean interrupted = false; System.nanoTime() - last < TIMEOUT.toNanos(); interrupted = true) {
+        for (boolean interrupted = false; Machine.ticker().nanos() - last < TIMEOUT.toNanos(); interrupted = true) {
             try (Connection connection = DriverManager.getConnection(jdbcUrl()
                             + "?user=meridian&targetServerType=primary&hostRecheckSeconds=0&socketTimeout=10");
                     Statement statement = connection.createStatement()) {
                 do {
                     statement.execute("INSERT INTO pgbench_history DEFAULT VALUES");
-                    longest = Math.max(longest, System.nanoTime() - last);
-                    last = System.nanoTime();
+                    longest = Math.max(longest, Machine.ticker().nanos() - last);
+                    last = Machine.ticker().nanos();
                     pause();
                 } while (!injected.isCompletedExceptionally() && !(interrupted && injected.isDone()));
                 injected.join();

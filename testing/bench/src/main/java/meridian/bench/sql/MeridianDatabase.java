@@ -1,6 +1,7 @@
 package meridian.bench.sql;
 
 import java.nio.file.Path;
+import meridian.base.Machine;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.process.Cleanup;
 import meridian.bench.process.Folders;
@@ -22,9 +23,9 @@ final class MeridianDatabase extends DatabaseCluster {
 
     /** Returns the seconds until the first query is answered. */
     double create(String name) {
-        long start = System.nanoTime();
+        long start = Machine.ticker().nanos();
         run("psql", find("^(postgresql:.*)", meridian("sql create " + name)), "-c", "CREATE TABLE first ()");
-        return (System.nanoTime() - start) / 1e9;
+        return (Machine.ticker().nanos() - start) / 1e9;
     }
 
     void delete(String name) {

@@ -113,7 +113,7 @@ class ComparisonTest {
     }
 
     private static Sample loaded(int round, double operationsPerSecond, Map<String, Long> errors) {
-        LoadResults metrics = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors);
+        LoadResults metrics = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors, "");
         return new Sample(PUTS.name(), "meridian", round, operationsPerSecond, Optional.of(metrics));
     }
 }

@@ -120,7 +120,7 @@ class ReportTest {
     }
 
     private static Sample puts(String system, double operationsPerSecond, Map<String, Long> errors) {
-        LoadResults metrics = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors);
+        LoadResults metrics = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors, "");
         return new Sample(PUTS.name(), system, 1, operationsPerSecond, Optional.of(metrics));
     }
 }
