@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,14 +24,24 @@ import org.apache.ratis.server.RaftServer;
  * leader at that moment, which is after the read arrived; so no later leader had acknowledged anything before (Ongaro,
  * "Consensus: bridging theory and practice", 6.4). Ratis' own read index is not used: it reuses an earlier round's
  * acknowledgement while the commit index has not moved, so a leader that was paused meanwhile serves stale data.
+ *
+ * <p>The same round can request a {@link ReadLease}. While the leader holds one, reads wait for no round.
  */
 final class LeaderCheck {
+    private static final byte REFUSED = 0;
+    private static final byte CONFIRMED = 1;
+
+    /** Confirmed, with the promise of a lease. */
+    private static final byte PROMISED = 2;
+
+    private final ReadLease lease;
     private final RaftServer.Division division;
     private final Transport transport;
     private final RaftConfig config;
     private final SharedRound<Long> rounds = new SharedRound<>(this::round);
 
-    LeaderCheck(RaftServer.Division division, Transport transport, RaftConfig config) {
+    LeaderCheck(RaftServer.Division division, Transport transport, RaftConfig config, ReadLease lease) {
+        this.lease = lease;
         this.division = division;
         this.transport = transport;
         this.config = config;
@@ -39,18 +50,32 @@ final class LeaderCheck {
     void start() {
         transport.serve(
                 RaftServices.CONFIRM_TERM,
-                (from, request) -> CompletableFuture.completedFuture(respond(new ByteReader(request).varint())));
+                (from, request) -> CompletableFuture.completedFuture(new byte[] {respond(new ByteReader(request))}));
     }
 
     /** The other half, on a voter: whether this is still the latest term that it knows. */
-    private byte[] respond(long term) {
-        boolean latest = division.getInfo().getCurrentTerm() <= term;
-        return new byte[] {(byte) (latest ? 1 : 0)};
+    private byte respond(ByteReader request) {
+        long term = request.varint();
+        // Older versions neither send nor read this.
+        boolean wantsLease = request.hasMore() && request.bool();
+        if (wantsLease && lease.promise(term, division.getInfo()::getCurrentTerm)) {
+            return PROMISED;
+        }
+        return division.getInfo().getCurrentTerm() <= term ? CONFIRMED : REFUSED;
     }
 
     /** The index that must be applied before a read that arrives now may be served. */
     CompletableFuture<Long> readIndex() {
-        return rounds.join();
+        if (!lease.isHeld(
+                        division.getInfo().getCurrentTerm(),
+                        division.getRaftConf().getLogEntryIndex())
+                || !division.getInfo().isLeader()) {
+            return rounds.join();
+        }
+        if (lease.isRenewalDue()) {
+            rounds.join();
+        }
+        return CompletableFuture.completedFuture(division.getRaftLog().getLastCommittedIndex());
     }
 
     private CompletableFuture<Long> round() {
@@ -66,17 +91,25 @@ final class LeaderCheck {
 
     private CompletableFuture<Void> confirm(long term, RaftConfiguration configuration) {
         Round round = new Round(configuration);
-        byte[] question = new ByteWriter(10).varint(term).toArray();
+
         if (round.agreed(division.getId())) {
             return round.confirmed;
         }
+        Optional<Round> promises =
+                lease.request(term, configuration.getLogEntryIndex()).map(request -> promises(request, configuration));
+        byte[] question =
+                new ByteWriter(11).varint(term).bool(promises.isPresent()).toArray();
         for (RaftPeerId voter : round.voters()) {
             NodeId node = Peers.node(voter);
             if (!voter.equals(division.getId())) {
                 transport
                         .call(node, RaftServices.CONFIRM_TERM, question, config.requestTimeout())
                         .whenComplete((response, failure) -> {
-                            if (failure == null && response.length == 1 && response[0] == 1) {
+                            byte answer = failure == null && response.length == 1 ? response[0] : REFUSED;
+                            if (answer == PROMISED) {
+                                promises.ifPresent(it -> it.agreed(voter));
+                            }
+                            if (answer != REFUSED) {
                                 round.agreed(voter);
                             } else {
                                 round.refused();
@@ -85,6 +118,13 @@ final class LeaderCheck {
             }
         }
         return round.confirmed;
+    }
+
+    private Round promises(ReadLease.Request request, RaftConfiguration configuration) {
+        Round promises = new Round(configuration);
+        promises.confirmed.thenRun(() -> lease.granted(request));
+        promises.agreed(division.getId());
+        return promises;
     }
 
     /** The confirmations so far. A membership change needs majorities of both the old and the new voters. */

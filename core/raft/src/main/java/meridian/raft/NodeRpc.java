@@ -48,6 +48,7 @@ final class NodeRpc implements RaftServerRpc {
     private final RaftServer server;
     private final Transport transport;
     private final RaftConfig config;
+    private final ReadLease lease;
     private final DurableAppends appends;
     /** The leader's notification for a snapshot that was pulled but is not installed yet. */
     private volatile @Nullable NotificationProto snapshotNotice;
@@ -58,11 +59,12 @@ final class NodeRpc implements RaftServerRpc {
     /** Null until the start. */
     private volatile @Nullable Demotion demotion;
 
-    NodeRpc(RpcType type, RaftServer server, Transport transport, RaftConfig config) {
+    NodeRpc(RpcType type, RaftServer server, Transport transport, RaftConfig config, ReadLease lease) {
         this.type = type;
         this.server = server;
         this.transport = transport;
         this.config = config;
+        this.lease = lease;
         this.control = Executors.newScheduledThreadPool(CONTROL_THREADS, config.threads("raft-control"));
         this.appends = new DurableAppends(server, Peers.groupId(config.cluster()));
     }
@@ -111,10 +113,18 @@ final class NodeRpc implements RaftServerRpc {
             requireAddressedToUs(request.getServerRequest());
             Duration delay = isRival(request) ? config.timeouts().electionMin().dividedBy(2) : Duration.ZERO;
             return controlled(
-                    delay, () -> Objects.requireNonNull(demotion).vote(request).toByteArray());
+                            delay,
+                            () -> Objects.requireNonNull(demotion).vote(request).toByteArray())
+                    .thenCompose(reply -> afterPromise(request, reply));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** Withholds a reply until this node's promise has expired: on a voter for its vote, on a candidate for its vote for itself. */
+    private CompletableFuture<byte[]> afterPromise(RequestVoteRequestProto request, byte[] reply) {
+        Duration delay = request.getPreVote() ? Duration.ZERO : lease.voteDelay();
+        return delay.isZero() ? CompletableFuture.completedFuture(reply) : controlled(delay, () -> reply);
     }
 
     /**
@@ -222,8 +232,9 @@ final class NodeRpc implements RaftServerRpc {
 
     @Override
     public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        return RequestVoteReplyProto.parseFrom(
-                await(call(request.getServerRequest(), RaftServices.VOTE, request.toByteArray())));
+        CompletableFuture<byte[]> vote = call(request.getServerRequest(), RaftServices.VOTE, request.toByteArray())
+                .thenCompose(reply -> afterPromise(request, reply));
+        return RequestVoteReplyProto.parseFrom(await(vote));
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.apache.ratis.server.leader.LogAppender;
 public final class NodeRpcType implements RpcType {
     static final String PARAMETER_TRANSPORT = "meridian.transport";
     static final String PARAMETER_CONFIG = "meridian.config";
+    static final String PARAMETER_LEASE = "meridian.lease";
 
     /** What Ratis writes into its properties and looks up again. */
     @Override
@@ -30,10 +31,12 @@ public final class NodeRpcType implements RpcType {
         return new Factory(
                 this,
                 parameters.get(PARAMETER_TRANSPORT, Transport.class),
-                parameters.get(PARAMETER_CONFIG, RaftConfig.class));
+                parameters.get(PARAMETER_CONFIG, RaftConfig.class),
+                parameters.get(PARAMETER_LEASE, ReadLease.class));
     }
 
-    private record Factory(RpcType type, Transport transport, RaftConfig config) implements ServerFactory {
+    private record Factory(RpcType type, Transport transport, RaftConfig config, ReadLease lease)
+            implements ServerFactory {
         @Override
         public RpcType getRpcType() {
             return type;
@@ -41,7 +44,7 @@ public final class NodeRpcType implements RpcType {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new NodeRpc(type, server, transport, config);
+            return new NodeRpc(type, server, transport, config, lease);
         }
 
         @Override

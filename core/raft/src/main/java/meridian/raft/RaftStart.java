@@ -22,7 +22,12 @@ final class RaftStart {
     private RaftStart() {}
 
     static RaftServer server(
-            RaftConfig config, Transport transport, MachineAdapter adapter, ClusterBootstrap bootstrap, Disk disk)
+            RaftConfig config,
+            Transport transport,
+            MachineAdapter adapter,
+            ClusterBootstrap bootstrap,
+            ReadLease lease,
+            Disk disk)
             throws IOException, InterruptedException {
         RaftGroupId groupId = Peers.groupId(config.cluster());
         boolean hasLog = disk.exists(config.groupFolder());
@@ -33,6 +38,7 @@ final class RaftStart {
         Parameters parameters = new Parameters();
         parameters.put(NodeRpcType.PARAMETER_TRANSPORT, transport, Transport.class);
         parameters.put(NodeRpcType.PARAMETER_CONFIG, config, RaftConfig.class);
+        parameters.put(NodeRpcType.PARAMETER_LEASE, lease, ReadLease.class);
         return RaftServer.newBuilder()
                 .setServerId(Peers.peerId(config.self()))
                 .setGroup(RaftGroup.valueOf(

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -69,6 +70,7 @@ public final class RatisReplicator implements Replicator {
     private final RaftClientAsynchronousProtocol log;
 
     private final LeaderCalls leader;
+    private final ReadLease lease;
     private final LeaderCheck leaderCheck;
     private final FastFailover failover;
     private final OnDemandTimer failoverCheck;
@@ -138,11 +140,12 @@ public final class RatisReplicator implements Replicator {
         this.adapter = new MachineAdapter(machine, config, clock, ticker, applied, fetch, new Events());
         this.bootstrap = new ClusterBootstrap(transport, config, machine, disk);
         bootstrap.start();
-        this.server = RaftStart.server(config, transport, adapter, bootstrap, disk);
+        this.lease = new ReadLease(ticker, disk, config.folder());
+        this.server = RaftStart.server(config, transport, adapter, bootstrap, lease, disk);
         this.division = server.getDivision(Peers.groupId(config.cluster()));
         this.log = (RaftClientAsynchronousProtocol) division;
         this.leader = new LeaderCalls(transport, division, config);
-        this.leaderCheck = new LeaderCheck(division, transport, config);
+        this.leaderCheck = new LeaderCheck(division, transport, config, lease);
         this.failover = new FastFailover(server, division, transport);
         this.retries = new RetryLoop(timer, ticker, config.timeouts().leader());
         this.membership = new Membership(server, division, config, machine, retries, bootstrap, transport);
@@ -175,8 +178,8 @@ public final class RatisReplicator implements Replicator {
                 (from, request) -> change(Codec.change(request)).thenApply(Codec::memberOutcome));
         transport.serve(
                 RaftServices.TRANSFER_LEADERSHIP,
-                (from, request) -> membership
-                        .transferLeadership(new NodeId(Bytes.wrap(request).toUtf8()))
+                (from, request) -> transferFromHere(
+                                new NodeId(Bytes.wrap(request).toUtf8()))
                         .thenApply(Codec::nodeOutcome));
         server.start();
         RaftStart.requireGapless(division, machine);
@@ -283,6 +286,11 @@ public final class RatisReplicator implements Replicator {
         return barriers.join().thenCompose(this::reach).thenApply(ignored -> applied.position());
     }
 
+    /** Whether this member requests and grants read leases. Called periodically by one thread; may block. */
+    public void setReadLeases(boolean enabled) {
+        lease.setEnabled(enabled);
+    }
+
     private CompletableFuture<Void> reach(long index) {
         CompletableFuture<Void> reached =
                 applied.reach(index, ticker.nanos() + config.timeouts().leader().toNanos());
@@ -340,8 +348,19 @@ public final class RatisReplicator implements Replicator {
                         Bytes.utf8(target.name()).array(),
                         config.timeouts().leader(),
                         Codec::nodeOutcome,
-                        () -> membership.transferLeadership(target))
+                        () -> transferFromHere(target))
                 .exceptionally(RatisReplicator::outcomeOf);
+    }
+
+    /** Lets the voters' promises expire first, while writes continue. During the transfer writes would wait for that. */
+    private CompletableFuture<Outcome<NodeId>> transferFromHere(NodeId target) {
+        long wait = lease.suspend().toNanos();
+        Executor afterExpiry = wait == 0
+                ? Runnable::run
+                : CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+        return CompletableFuture.completedFuture(target)
+                .thenComposeAsync(membership::transferLeadership, afterExpiry)
+                .whenComplete((_, _) -> lease.resume());
     }
 
     private static <T> Outcome<T> outcomeOf(Throwable failure) {

@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import meridian.base.Machine;
 import meridian.raft.Cluster.Node;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -31,8 +32,11 @@ class LeaderCheckTest {
                 cluster.switchboard.cut(next.member.node(), old.member.node());
                 cluster.write(next, "after");
             });
-            LeaderCheck check =
-                    new LeaderCheck(pausing, old.transport, RaftConfig.of(folder, "test", old.member, List.of()));
+            LeaderCheck check = new LeaderCheck(
+                    pausing,
+                    old.transport,
+                    RaftConfig.of(folder, "test", old.member, List.of()),
+                    new ReadLease(Machine.ticker(), Machine.disk(), folder));
             long newest = Cluster.get(check.readIndex().exceptionally(failure -> Long.MAX_VALUE));
             assertThat(newest)
                     .isGreaterThanOrEqualTo(next.replicator.status().applied().index());

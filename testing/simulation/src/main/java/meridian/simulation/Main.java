@@ -13,6 +13,7 @@ import meridian.coordination.CoordinationScenarios;
 import meridian.detection.DetectionScenarios;
 import meridian.failover.FailoverScenarios;
 import meridian.paxos.PaxosScenarios;
+import meridian.raft.ReadLeaseScenarios;
 import meridian.spaces.SpacesScenarios;
 import meridian.store.simulation.StoreScenarios;
 import meridian.testkit.Canary;
@@ -53,6 +54,7 @@ public final class Main implements Callable<Integer> {
             PaxosScenarios.PAXOS,
             SpacesScenarios.REGIONS,
             SpacesScenarios.SHARDS,
+            ReadLeaseScenarios.READ_LEASES,
             DetectionScenarios.DETECTION,
             FailoverScenarios.POSTGRES);
 
@@ -64,6 +66,7 @@ public final class Main implements Callable<Integer> {
                     PaxosScenarios.canaries(),
                     SpacesScenarios.canaries(),
                     SpacesScenarios.shardCanaries(),
+                    ReadLeaseScenarios.canaries(),
                     DetectionScenarios.canaries(),
                     FailoverScenarios.canaries())
             .flatMap(List::stream)
