@@ -23,6 +23,7 @@ export interface Space {
   name: string;
   home: string;
   survive: string;
+  readLeases: boolean;
   leader: string;
   leaderRegion: string;
   voters: string;
@@ -53,6 +54,7 @@ const COLUMNS: Column<Space>[] = [
   },
   { title: "Home", class: "mid", cell: (space) => space.home },
   { title: "Survival goal", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
+  { title: "Read leases", class: "wide", cell: (space) => <span class="dim">{space.readLeases ? "on" : ""}</span> },
   { title: "Leader", cell: leader },
   { title: "Voters", class: "mid", cell: (space) => space.voters + (space.move && `; ${space.move}`) },
   {

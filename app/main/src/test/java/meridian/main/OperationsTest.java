@@ -45,7 +45,7 @@ class OperationsTest {
                     .start()) {
                 ClusterCommands commands = new ClusterCommands(cluster);
                 commands.until("region list", "(?s)ap +1 of 1.*eu +1 of 1.*us +1 of 1");
-                commands.done("space create orders --home us --survive region");
+                commands.done("space create orders --home us --survive region --read-leases");
                 commands.done("space create flags --kind paxos --survive region");
                 SPACES.forEach(space -> commands.done("kv put a of-" + space + " --space " + space));
                 commands.done("kv put gone 1 --space flags");
@@ -64,6 +64,7 @@ class OperationsTest {
                 try (TestCluster _ = TestCluster.open(home, Components.ALL)) {
                     commands.done("status --wait 60 --user root");
                     assertThat(keys(commands)).isEqualTo(before);
+                    assertThat(commands.done("space list --user root")).containsPattern("(?m)^orders .* on *$");
                     assertThat(commands.done("kv get gone --space flags --user root"))
                             .doesNotContain("1");
                     commands.until("kv get a --space orders --user anna", "of-orders");

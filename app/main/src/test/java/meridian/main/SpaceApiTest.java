@@ -76,6 +76,24 @@ class SpaceApiTest {
     }
 
     @Test
+    void read_leases_are_switched_and_shown() {
+        commands.done("space alter orders --read-leases");
+        commands.until("space list", "(?m)^orders .* on *$");
+        commands.until("space show orders", "Read leases are on");
+        commands.done("space alter orders --no-read-leases");
+        commands.until("space list", "(?m)^orders .* - *$");
+    }
+
+    @Test
+    void read_leases_are_refused_where_they_cannot_work() {
+        assertThat(commands.fails("space create flags --kind paxos --read-leases"))
+                .contains("a Paxos space has no leader");
+        assertThat(commands.fails("space alter carts --read-leases")).contains("a Paxos space has no leader");
+        assertThat(commands.fails("space alter default --read-leases"))
+                .contains("the default space has no read leases");
+    }
+
+    @Test
     void a_space_is_served_by_name_and_on_its_own_port() {
         assertThat(commands.done("kv get k")).contains("default");
         assertThat(commands.done("kv get k --endpoints 127.0.0.1:" + ordersPort(2)))
@@ -227,6 +245,7 @@ class SpaceApiTest {
                     "kv get c/ --prefix --space carts",
                     "space delete orders",
                     "space create more",
+                    "space alter orders --read-leases",
                     "space alter default --home eu")) {
                 assertThat(commands.fails(line + " --user anna")).as(line).contains("permission denied");
             }

@@ -243,13 +243,18 @@ record Catalogue(
                         .sorted()
                         .toList(),
                 number -> out.varint(number).list(List.copyOf(votersOf(number)), node -> out.text(node.name())));
+        boolean readLeases = spaces.stream().anyMatch(Space::hasReadLeases);
         // From feature level 5 on.
-        if (!assigned().isEmpty()) {
+        if (!assigned().isEmpty() || readLeases) {
             spaces.stream()
                     .map(Space::replication)
                     .forEach(each ->
                             out.varint(each.copies()).bool(each.sharded()).bool(each.full()));
             out.list(assigned(), group -> group.write(out));
+        }
+        // From feature level 7 on.
+        if (readLeases) {
+            spaces.forEach(space -> out.bool(space.hasReadLeases()));
         }
         return Bytes.wrap(out.toArray());
     }
@@ -270,8 +275,11 @@ record Catalogue(
         Map<Integer, Set<NodeId>> voters = readVoters(in);
         SortedMap<Integer, Group> groups = new TreeMap<>();
         if (in.hasMore()) {
-            spaces.replaceAll(space -> space.with(new Replication(in.number(), in.bool(), in.bool())));
+            spaces.replaceAll(space -> space.with(new Replication(in.number(), in.bool(), in.bool(), false)));
             in.list(() -> Group.read(in)).forEach(group -> groups.put(group.number(), group));
+        }
+        if (in.hasMore()) {
+            spaces.replaceAll(space -> space.withReadLeases(in.bool()));
         }
         spaces.stream()
                 .filter(Space::isEverywhere)

@@ -44,7 +44,8 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {
-                    Space space = space(request, new SpaceHealth(catalogue, received));
+                    Space space = withReadLeases(
+                            space(request, new SpaceHealth(catalogue, received)), request.getReadLeases());
                     if (!space.isEverywhere()) {
                         Catalogue next = catalogue.with(space);
                         for (KeyRange range : ranges(request)) {
@@ -159,7 +160,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         List<Integer> allowed = survival == Survival.NONE ? List.of(1) : List.of(3, 5);
         int copies = request.getCopies() == 0 ? allowed.getFirst() : request.getCopies();
         require(allowed.contains(copies), "a space has 3 or 5 copies, or 1 if it survives none");
-        return new Replication(copies, request.getSharded(), false);
+        return new Replication(copies, request.getSharded(), false, false);
     }
 
     private Space space(CreateSpaceRequest request, SpaceHealth survey) {
@@ -250,7 +251,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 old.isEverywhere() || old.placement(home).lack(sites).isEmpty()
                         ? old.replication()
                         : new Replication(
-                                VoterPlacement.DOMAINS, old.replication().sharded(), false));
+                                VoterPlacement.DOMAINS, old.replication().sharded(), false, old.hasReadLeases()));
     }
 
     /** One in each failure domain. */
@@ -395,6 +396,27 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                     return next.with(space.withHome(region));
                 },
                 ATTEMPTS_MAX);
+    }
+
+    CompletableFuture<Reply<Boolean>> setReadLeases(String name, boolean enabled) {
+        return change(
+                catalogue -> {
+                    require(
+                            !name.equals(Spaces.DEFAULT),
+                            "the default space has no read leases: create a space for these keys");
+                    return catalogue.with(withReadLeases(find(name, catalogue), enabled));
+                },
+                ATTEMPTS_MAX);
+    }
+
+    private Space withReadLeases(Space space, boolean enabled) {
+        if (enabled) {
+            require(space.paxos().isEmpty(), "a Paxos space has no leader, and so no read leases");
+            require(
+                    first.control().featureLevel() >= FeatureLevel.READ_LEASES,
+                    "not all members support read leases yet: upgrade all of them, then run meridian upgrade finish");
+        }
+        return space.withReadLeases(enabled);
     }
 
     private static Space find(String name, Catalogue catalogue) {

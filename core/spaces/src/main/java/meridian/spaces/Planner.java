@@ -90,7 +90,7 @@ final class Planner {
                 .toList();
         boolean full = sizes.stream().mapToLong(size -> size.orElse(0)).sum() >= space.quotaBytes()
                 || (space.replication().full() && sizes.stream().anyMatch(OptionalLong::isEmpty));
-        return space.with(new Replication(space.replication().copies(), true, full));
+        return space.with(new Replication(space.replication().copies(), true, full, space.hasReadLeases()));
     }
 
     /** The shards that should be split, the largest first. */

@@ -81,6 +81,9 @@ final class RaftSpace implements OpenSpace {
             recovery.step();
         }
         Optional<Group> entry = catalogue.group(number);
+        boolean readLeases =
+                entry.map(catalogue::spaceOf).filter(Space::hasReadLeases).isPresent();
+        replica.ifPresent(own -> own.setReadLeases(readLeases));
         assigned =
                 entry.filter(group -> !catalogue.spaceOf(group).isEverywhere()).isPresent();
         boolean wanted = !assigned || catalogue.votersOf(number).contains(self.node());

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RatisReplica implements Replica {
     private final Deque<Runnable> closers = new ArrayDeque<>();
     private final Member self;
+    private final RatisReplicator log;
     private final GroupControl control;
     private volatile boolean removed;
 
@@ -70,7 +71,7 @@ final class RatisReplica implements Replica {
             RaftConfig raft = first.raft()
                     .forGroup(group.number(), folder.resolve("raft"), self, known)
                     .asShard(space.replication().sharded());
-            RatisReplicator log = RatisReplicator.open(
+            log = RatisReplicator.open(
                     raft, links, machine, ports.clock(), ports.ticker(), ports.disk(), (what, cause) -> {
                         if (cause instanceof Replicator.Removed) {
                             removed = true;
@@ -103,6 +104,11 @@ final class RatisReplica implements Replica {
     @Override
     public GroupControl control() {
         return control;
+    }
+
+    @Override
+    public void setReadLeases(boolean enabled) {
+        log.setReadLeases(enabled);
     }
 
     @Override

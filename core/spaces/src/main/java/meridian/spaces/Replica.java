@@ -9,6 +9,9 @@ interface Replica extends AutoCloseable {
 
     GroupControl control();
 
+    /** Called at every step; writes to the disk when the setting has changed. */
+    void setReadLeases(boolean enabled);
+
     /** Whether its log has seen its removal from the group. */
     boolean isRemoved();
 

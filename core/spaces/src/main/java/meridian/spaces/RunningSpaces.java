@@ -308,6 +308,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
+    public CompletableFuture<Reply<Boolean>> setReadLeases(String name, boolean enabled) {
+        return changes.setReadLeases(name, enabled);
+    }
+
+    @Override
     public CompletableFuture<Reply<Boolean>> split(String name, Bytes key) {
         return placement.split(name, key);
     }
@@ -335,6 +340,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         .setHome(space.home())
                         .setSurvive(space.survival().word())
                         .setPort(first.ownPort(space))
+                        .setReadLeases(space.hasReadLeases())
                         .addAllWantedVoters(catalogue.votersOf(space.number()).stream()
                                 .map(NodeId::name)
                                 .toList())

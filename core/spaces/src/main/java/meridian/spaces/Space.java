@@ -54,6 +54,14 @@ record Space(
                 number, name, region, survival, port, quotaBytes, accessRevision, founders, paxos, replication);
     }
 
+    boolean hasReadLeases() {
+        return replication.readLeases();
+    }
+
+    Space withReadLeases(boolean enabled) {
+        return with(replication.withReadLeases(enabled));
+    }
+
     Space with(Replication next) {
         return new Space(number, name, home, survival, port, quotaBytes, accessRevision, founders, paxos, next);
     }

@@ -90,6 +90,7 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
                 .setQuotaBytes(space.quotaBytes())
                 .setCopies(space.replication().copies())
                 .setSharded(space.replication().sharded())
+                .setReadLeases(space.hasReadLeases())
                 .build()
                 .toByteArray();
     }

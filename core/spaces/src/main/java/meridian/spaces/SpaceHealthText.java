@@ -203,6 +203,7 @@ public final class SpaceHealthText {
                             .put("ready", each.getReady()));
             ArrayNode shards = described
                     .put("sharded", space.getSharded())
+                    .put("readLeases", space.getReadLeases())
                     .put("copies", space.getCopies())
                     .putArray("shards");
             space.getShardsList().forEach(shard -> shards.add(json(shard, space)));

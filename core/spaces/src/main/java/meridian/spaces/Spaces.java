@@ -43,6 +43,9 @@ public interface Spaces {
     /** Moves only the shard that has the key. */
     CompletableFuture<Reply<Boolean>> setHome(String name, Bytes key, String region);
 
+    /** Applies to all its shards. Completes when the setting is in the catalogue; nodes adopt it shortly after. */
+    CompletableFuture<Reply<Boolean>> setReadLeases(String name, boolean enabled);
+
     /**
      * Completes when the split is in the catalogue.
      *

@@ -78,7 +78,7 @@ class PlannerTest {
                 0,
                 List.of(),
                 Optional.empty(),
-                new Replication(3, true, false)));
+                new Replication(3, true, false, false)));
         List<Member> founders =
                 sites.stream().limit(3).map(site -> member(site.node())).toList();
         for (int number = 2; number < shards + 2; number++) {

@@ -37,7 +37,7 @@ class BackupTest {
     void each_kind_of_space_is_restored_under_a_new_name_but_overwrites_nothing() {
         try (TestCluster cluster = start("0")) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            commands.done("space create bank --sharded --split-at m --survive none");
+            commands.done("space create bank --sharded --split-at m --survive none --read-leases");
             commands.done("space create flags --kind paxos --survive none");
             List<String> spaces = List.of("default", "bank", "flags");
             spaces.forEach(space -> List.of("a", "z")
@@ -53,6 +53,7 @@ class BackupTest {
                                 .lines())
                         .containsExactly("a", space, "z", space);
             }
+            assertThat(commands.done("space list")).containsPattern("(?m)^old-bank .* on *$");
             assertThat(commands.fails("backup restore-item space bank")).contains("already");
             assertThat(commands.done("backup show " + safe)).containsPattern("space +bank +20\\d\\d-");
             commands.until("doctor", "The last good backup is from");

@@ -40,6 +40,7 @@ final class Audit {
             "meridian.v1.Spaces/CreateSpace",
             "meridian.v1.Spaces/DeleteSpace",
             "meridian.v1.Spaces/SetHome",
+            "meridian.v1.Spaces/SetReadLeases",
             "meridian.v1.Spaces/SplitShard",
             "meridian.v1.Operations/FinishUpgrade",
             "meridian.v1.Access/CreateToken",

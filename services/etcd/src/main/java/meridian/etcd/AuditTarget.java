@@ -51,6 +51,7 @@ import meridian.protocol.RevokeTokenRequest;
 import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SetLatchRequest;
 import meridian.protocol.SetPermitsRequest;
+import meridian.protocol.SetReadLeasesRequest;
 import meridian.protocol.SplitShardRequest;
 
 /** A short description of a request's target, without values or passwords. */
@@ -75,6 +76,7 @@ final class AuditTarget {
                     case MemberPromoteRequest promote -> "member " + Long.toHexString(promote.getID());
                     case CreateSpaceRequest create -> "space " + create.getName();
                     case DeleteSpaceRequest delete -> "space " + delete.getName();
+                    case SetReadLeasesRequest leases -> "space " + leases.getName();
                     case SplitShardRequest split -> "space " + split.getName();
                     case SetHomeRequest move -> "space " + move.getName() + ", home " + move.getHome();
                     default -> ofAccount(request);

@@ -198,6 +198,11 @@ final class SimulatedNode implements Replicas {
 
     private record SimulatedReplica(Member self, GroupControl control, GroupStores stores) implements Replica {
         @Override
+        public void setReadLeases(boolean enabled) {
+            // The simulated log has no votes. Leases have their own scenario.
+        }
+
+        @Override
         public boolean isRemoved() {
             return false;
         }

@@ -40,9 +40,12 @@ final class MoveCommand extends SpaceCommand {
     @Option(names = "--shard-of", paramLabel = "KEY", description = "Move only the shard that has this key.")
     private String key = "";
 
-    MoveCommand(CommandContext context, boolean detach) {
+    MoveCommand(CommandContext context) {
         super(context);
-        this.detach = detach;
+    }
+
+    static String describe(String home) {
+        return home.isEmpty() ? " has no home now." : " moves to " + home + ".";
     }
 
     @Override
@@ -55,9 +58,7 @@ final class MoveCommand extends SpaceCommand {
                         .setKey(ByteString.copyFromUtf8(key))
                         .build());
         if (detach || home.isEmpty()) {
-            screen.remark((key.isEmpty() ? "Space " : "A shard of ")
-                    + name
-                    + (home.isEmpty() ? " has no home now." : " moves to " + home + "."));
+            screen.remark((key.isEmpty() ? "Space " : "A shard of ") + name + describe(home));
         } else if (key.isEmpty()) {
             show(List.of(follow(cluster, name, this::pendingInAll)));
         } else {

@@ -31,13 +31,15 @@ import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.spaces.SpaceHealthText;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Creates, shows and deletes spaces. */
 public abstract class SpaceCommand extends RemoteCommand {
+    static final String READ_LEASES =
+            "Serve linearizable reads at home without a round trip to other regions. Trusts the rate of the nodes' clocks.";
+
     private static final Duration READY_MAX = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
@@ -55,11 +57,8 @@ public abstract class SpaceCommand extends RemoteCommand {
                         CommandEntry.of("list", () -> new ListSpaces(context)),
                         CommandEntry.of("show", () -> new Show(context)),
                         CommandEntry.of("split", () -> new SplitCommand(context)),
-                        CommandEntry.of("move", () -> new MoveCommand(context, false)),
-                        CommandEntry.of(
-                                        "alter",
-                                        () -> new CommandLine(new MoveCommand(context, true)).setCommandName("alter"))
-                                .hidden(),
+                        CommandEntry.of("move", () -> new MoveCommand(context)),
+                        CommandEntry.of("alter", () -> new AlterCommand(context)),
                         CommandEntry.of("delete", () -> new Delete(context))));
     }
 
@@ -149,7 +148,7 @@ public abstract class SpaceCommand extends RemoteCommand {
 
     final void show(List<SpaceStatus> spaces) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("SPACE", "HOME", "SURVIVES", "LEADER", "VOTERS", "TOLERATES LOSS OF", "PORT"));
+        rows.add(List.of("SPACE", "HOME", "SURVIVES", "LEADER", "VOTERS", "TOLERATES LOSS OF", "PORT", "READ LEASES"));
         for (SpaceStatus space : spaces) {
             rows.add(List.of(
                     space.getName(),
@@ -162,7 +161,8 @@ public abstract class SpaceCommand extends RemoteCommand {
                             .orElse(space.hasPaxos() ? "paxos" : "-"),
                     SpaceHealthText.voters(space),
                     SpaceHealthText.canLose(space),
-                    space.getPort() == 0 ? "-" : Integer.toString(space.getPort())));
+                    space.getPort() == 0 ? "-" : Integer.toString(space.getPort()),
+                    space.getReadLeases() ? "on" : "-"));
         }
         screen.table(rows);
     }
@@ -227,6 +227,9 @@ public abstract class SpaceCommand extends RemoteCommand {
                 description = "Replicas of each key: 1, 3 or 5 (default: 3 if sharded, else one on every node).")
         private int copies;
 
+        @Option(names = "--read-leases", description = READ_LEASES)
+        private boolean readLeases;
+
         Create(CommandContext context) {
             super(context);
         }
@@ -241,6 +244,7 @@ public abstract class SpaceCommand extends RemoteCommand {
                             .setSurvive(Objects.requireNonNullElse(survive, copies == 1 ? "none" : usual))
                             .setSharded(sharded)
                             .setCopies(copies)
+                            .setReadLeases(readLeases)
                             .addAllSplitKeys(splitKeys.stream()
                                     .map(ByteString::copyFromUtf8)
                                     .toList())
@@ -313,8 +317,15 @@ public abstract class SpaceCommand extends RemoteCommand {
             SpaceStatus space = find(cluster, name);
             if (space.getCopies() > 0) {
                 showShards(space);
-                return;
+            } else {
+                showNodes(space);
             }
+            if (space.getReadLeases()) {
+                screen.remark("Read leases are on.");
+            }
+        }
+
+        private void showNodes(SpaceStatus space) {
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("NODE", "REGION", "ROLE", "READY", "WRITES", "ROUND TRIPS EACH", "CONFLICTS", "FAILED"));
             space.getReplicasList()

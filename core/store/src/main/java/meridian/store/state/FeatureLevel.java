@@ -30,8 +30,11 @@ public final class FeatureLevel {
     /** S3's Object Lock and customer keys, which an older node would not enforce. */
     public static final int OBJECT_LOCK = 6;
 
+    /** Read leases. An older node would drop the setting from the catalogue, and forget its promise after a rollback. */
+    public static final int READ_LEASES = 7;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = OBJECT_LOCK;
+    public static final int NEWEST = READ_LEASES;
 
     private FeatureLevel() {}
 

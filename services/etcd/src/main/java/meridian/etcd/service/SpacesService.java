@@ -46,6 +46,14 @@ public record SpacesService(Spaces spaces) {
                                                         request.getHome())),
                                 interceptor)))
                 .addMethod(ServedMethod.of(
+                        SpacesGrpc.getSetReadLeasesMethod(),
+                        Unary.forAdmins(
+                                (_, request) -> {
+                                    requireOfClients(request.getName());
+                                    return changed(spaces.setReadLeases(request.getName(), request.getEnabled()));
+                                },
+                                interceptor)))
+                .addMethod(ServedMethod.of(
                         SpacesGrpc.getSplitShardMethod(),
                         Unary.forAdmins(
                                 (_, request) ->

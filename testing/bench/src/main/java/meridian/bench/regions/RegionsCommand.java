@@ -7,7 +7,6 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import meridian.base.Address;
 import meridian.base.Machine;
-import meridian.base.Ticker;
 import meridian.bench.Benchmark;
 import meridian.bench.MeridianSystem;
 import meridian.bench.Peer;
@@ -43,33 +42,51 @@ public final class RegionsCommand implements Callable<Integer> {
             description = "Measures the throughput of a Paxos space next to a Raft space, without simulated latency.")
     private boolean oneRegion;
 
+    @Option(
+            names = "--read-leases",
+            description = "Measures linearizable reads in the home region, with and without read leases.")
+    private boolean readLeases;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
-        Ticker ticker = Machine.ticker();
         Path home = EtcdCommand.home();
+        if (readLeases) {
+            RegionsSuite regions = new RegionsSuite("raft", Machine.ticker());
+            run(
+                    "read-leases",
+                    List.of(otherSpace("no-leases", new ReadLeasesSuite(regions, false), home)),
+                    new ReadLeasesSuite(regions, true),
+                    home);
+            return 0;
+        }
         List<Address> ports = FreePorts.find(3 * NODES);
         try (LongLinks links = new LongLinks(ports.subList(2 * NODES, 3 * NODES))) {
             IntStream.range(0, NODES).forEach(i -> links.open(i, ports.get(NODES + i)));
             List<Peer> peers = new ArrayList<>();
             if (paxos || oneRegion) {
-                peers.add(new Peer(
-                        "raft-space",
-                        () -> meridian(home, home.resolve("target")).called("raft-space"),
-                        suite("raft")));
+                peers.add(otherSpace("raft-space", suite("raft"), home));
             }
             if (!oneRegion) {
                 peers.add(new Peer(EtcdSystem.NAME, () -> new DistantEtcd(EtcdSystem.installed(), ports), suite("")));
             }
-            new Benchmark(name(), peers, options, work -> meridian(home, work), home, Machine.clock(), ticker)
-                    .run(
-                            suite(paxos || oneRegion ? "paxos" : "raft"),
-                            new Progress(spec.commandLine().getErr()),
-                            spec.commandLine().getOut());
+            run(name(), peers, suite(paxos || oneRegion ? "paxos" : "raft"), home);
         }
         return 0;
+    }
+
+    private void run(String name, List<Peer> peers, Suite suite, Path home) {
+        new Benchmark(name, peers, options, work -> meridian(home, work), home, Machine.clock(), Machine.ticker())
+                .run(
+                        suite,
+                        new Progress(spec.commandLine().getErr()),
+                        spec.commandLine().getOut());
+    }
+
+    private Peer otherSpace(String name, Suite suite, Path home) {
+        return new Peer(name, () -> meridian(home, home.resolve("target")).called(name), suite);
     }
 
     private String name() {

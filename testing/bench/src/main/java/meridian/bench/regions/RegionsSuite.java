@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.bench.BenchFailure;
@@ -48,7 +49,7 @@ import meridian.protocol.SpacesGrpc;
  */
 record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
     static final String SPACE = "bench";
-    private static final ByteString KEY = ByteString.copyFromUtf8("k");
+    static final ByteString KEY = ByteString.copyFromUtf8("k");
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration ATTEMPT = Duration.ofMillis(750);
     private static final double WRITE_MILLIS_MAX = 1.15 * 80;
@@ -60,8 +61,12 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
 
     static Channel inSpace(Connections connections, int node) {
         Metadata headers = new Metadata();
-        headers.put(Metadata.Key.of("meridian-space", Metadata.ASCII_STRING_MARSHALLER), SPACE);
         headers.put(Metadata.Key.of("meridian-max-age", Metadata.ASCII_STRING_MARSHALLER), "1s");
+        return inSpace(connections, node, headers);
+    }
+
+    static Channel inSpace(Connections connections, int node, Metadata headers) {
+        headers.put(Metadata.Key.of("meridian-space", Metadata.ASCII_STRING_MARSHALLER), SPACE);
         return ClientInterceptors.intercept(connections.of(node), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
@@ -92,14 +97,19 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
                 .build());
     }
 
-    record OneClient(Measure measure, int node, Consumer<KVGrpc.KVBlockingStub> call) implements Workload {
+    record OneClient(Measure measure, Function<Connections, Channel> channel, Consumer<KVGrpc.KVBlockingStub> call)
+            implements Workload {
+        OneClient(Measure measure, int node, Consumer<KVGrpc.KVBlockingStub> call) {
+            this(measure, connections -> inSpace(connections, node), call);
+        }
+
         @Override
         public Traffic begin(List<Address> endpoints, Ticker ticker) {
             return new LocalTraffic("bench-" + measure.name(), ticker) {
                 @Override
                 protected void go() {
                     try (Connections connections = new Connections(endpoints, 1)) {
-                        KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(inSpace(connections, node));
+                        KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(channel.apply(connections));
                         while (isWanted()) {
                             long begin = now();
                             call.accept(keys);

@@ -16,6 +16,7 @@ import meridian.chaos.base.Await;
 import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SetHomeRequest;
+import meridian.protocol.SetReadLeasesRequest;
 import meridian.protocol.SpacesGrpc;
 import meridian.testkit.SeededRandomness;
 
@@ -28,11 +29,13 @@ public final class SpacesWorkload implements Workload {
 
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
     private static final Duration MOVE_INTERVAL = Duration.ofSeconds(3);
+    private static final double SHARE_WITH_LEASES = 0.8;
 
     private final WorkloadContext stage;
     private final List<Thread> movers = new ArrayList<>();
     private final AtomicInteger moves = new AtomicInteger();
     private volatile boolean over;
+    private boolean readLeases;
     private final List<Part> parts;
     private final Map<String, Long> starts = new HashMap<>();
 
@@ -79,15 +82,27 @@ public final class SpacesWorkload implements Workload {
         return workload;
     }
 
+    /** It also switches their read leases, which are on most of the time. */
+    static SpacesWorkload withReadLeases(WorkloadContext stage) {
+        SpacesWorkload workload = moving(stage);
+        workload.readLeases = true;
+        return workload;
+    }
+
     /** Not during {@link #awaitReplicas}, which waits for the leaders to be at home. */
     private synchronized void move(SeededRandomness random) {
         try (StoreClient client = new StoreClient(random.pick(stage.endpoints()))) {
-            SpacesGrpc.newBlockingStub(client.channel())
-                    .withDeadlineAfter(MOVE_INTERVAL)
-                    .setHome(SetHomeRequest.newBuilder()
-                            .setName(random.pick(HOMES))
-                            .setHome(random.pick(REGIONS))
-                            .build());
+            var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(MOVE_INTERVAL);
+            if (readLeases) {
+                spaces.setReadLeases(SetReadLeasesRequest.newBuilder()
+                        .setName(random.pick(HOMES))
+                        .setEnabled(random.chance(SHARE_WITH_LEASES))
+                        .build());
+            }
+            spaces.setHome(SetHomeRequest.newBuilder()
+                    .setName(random.pick(HOMES))
+                    .setHome(random.pick(REGIONS))
+                    .build());
             moves.incrementAndGet();
         } catch (StatusRuntimeException _) {
             // The node or the region is down.
@@ -125,6 +140,7 @@ public final class SpacesWorkload implements Workload {
                                 .setName(space)
                                 .setHome(space)
                                 .setSurvive("region")
+                                .setReadLeases(readLeases)
                                 .build())
                 .await());
     }

@@ -23,6 +23,7 @@ public enum WorkloadKind {
     LEASE("keys on leases whose owners renew, revoke or abandon them"),
     SPACES("the same keys in two spaces with different homes, and reads of bounded age (only if named)"),
     MOVES("the same, while homes change and voters that are down are replaced (only if named; use six nodes)"),
+    READ_LEASES("as spaces, with read leases, while homes change and leases are switched off and on (only if named)"),
     SHARDS("txn and watch in a sharded space, while shards split and move (only if named; use six nodes)"),
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
@@ -63,6 +64,7 @@ public enum WorkloadKind {
                     WATCH,
                     LEASE,
                     SPACES,
+                    READ_LEASES,
                     LOG,
                     REGISTRY,
                     AUTOSCALE,
@@ -96,6 +98,7 @@ public enum WorkloadKind {
             case LEASE -> LeaseWorkload::new;
             case SPACES -> SpacesWorkload::new;
             case MOVES -> SpacesWorkload::moving;
+            case READ_LEASES -> SpacesWorkload::withReadLeases;
             case SHARDS -> ShardsWorkload::new;
             case PAXOS -> PaxosWorkload::new;
             case FILES -> FilesWorkload::new;
