@@ -77,6 +77,13 @@ class ThreeNodesTest {
     }
 
     @Test
+    void a_malformed_import_url_is_not_printed() {
+        assertThat(nodes.commands().fails("cache import redis://:hunter^2@127.0.0.1"))
+                .doesNotContain("hunter")
+                .contains("Expected a URL");
+    }
+
+    @Test
     void a_replica_takes_over_when_the_primary_stops() {
         assertThat(nodes.request(0, "set", "replicated", "v")).isEqualTo("+OK");
         await(":2", () -> nodes.request(0, "wait", "2", "1000"));

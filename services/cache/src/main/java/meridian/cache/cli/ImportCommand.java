@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class ImportCommand extends CacheCommand {
             paramLabel = "URL",
             description =
                     "redis://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE], or rediss:// for TLS (default: all databases).")
-    private URI url = URI.create("");
+    private String location = "";
 
     @Option(names = "--match", paramLabel = "PATTERN", description = "Only the keys that match this glob pattern.")
     private String match = "*";
@@ -72,9 +73,12 @@ final class ImportCommand extends CacheCommand {
 
     @Override
     void run(RespClient cache) {
-        try (RespClient source = connect();
+        URI url = parse(location)
+                .orElseThrow(() -> new Failure(
+                        "Expected a URL such as redis://HOST:6379/0, with special characters percent-encoded."));
+        try (RespClient source = connect(url);
                 ProgressBar progress = screen.progressBar(OutputFormat.text)) {
-            logIn(source);
+            logIn(source, url);
             long evicted = evictions(cache);
             Map<String, Long> databases = new TreeMap<>();
             String info = checked(source.request("info", "keyspace")).toString();
@@ -106,12 +110,19 @@ final class ImportCommand extends CacheCommand {
         }
     }
 
-    private RespClient connect() throws IOException {
-        if (url.getHost() == null
-                || !String.valueOf(url.getScheme()).matches("rediss?")
-                || !url.getPath().matches("/?\\d*")) {
-            throw new Failure("Expected a URL such as redis://HOST:6379/0.");
+    /** Drops the parser's message, which would show the password. */
+    private static Optional<URI> parse(String text) {
+        try {
+            return Optional.of(new URI(text))
+                    .filter(url -> url.getHost() != null
+                            && String.valueOf(url.getScheme()).matches("rediss?")
+                            && url.getPath().matches("/?\\d*"));
+        } catch (URISyntaxException _) {
+            return Optional.empty();
         }
+    }
+
+    private RespClient connect(URI url) throws IOException {
         int port = url.getPort() < 0 ? REDIS_PORT : url.getPort();
         if (url.getScheme().equals("redis")) {
             return new RespClient(new Socket(url.getHost(), port));
@@ -125,7 +136,7 @@ final class ImportCommand extends CacheCommand {
         return new RespClient(socket);
     }
 
-    private void logIn(RespClient source) {
+    private void logIn(RespClient source, URI url) {
         String[] login = Objects.requireNonNullElse(url.getUserInfo(), "").split(":", 2);
         (login.length > 1 ? Optional.of(login[1]) : passwords.environment().apply("REDISCLI_AUTH"))
                 .map(ImportCommand::bytes)
