@@ -107,7 +107,7 @@ final class CacheAccess implements AccessRules {
         String address = client.outlet().address();
         access.login(user, secret, address.substring(0, Math.max(0, address.lastIndexOf(':'))))
                 .exceptionally(_ -> Optional.empty())
-                .thenAcceptAsync(result, loop);
+                .thenAccept(caller -> client.outlet().later(0, () -> result.accept(caller)));
     }
 
     @Override

@@ -124,7 +124,7 @@ public final class CacheComponent implements Component<CacheConfig> {
                     rules.catchUp();
                     return rules;
                 },
-                (loop, listener, around, caches) -> CacheCluster.over(
+                (threads, listener, around, caches) -> CacheCluster.over(
                         around,
                         caches,
                         config.layout(node.use(NodeLocality.class)),
@@ -136,21 +136,23 @@ public final class CacheComponent implements Component<CacheConfig> {
                                 node.ports(),
                                 node.encryption(),
                                 folder,
-                                loop,
+                                threads,
                                 // Without its port a primary would have clients redirected to another process.
                                 () -> Objects.requireNonNull(access.get()).isReady()
                                         && listener.bindError().isEmpty(),
                                 node.diskAlarm()::refusal),
                         Optional.of(config.persistence())
                                 .filter(mode -> mode != Persistence.Mode.NONE)
-                                .map(mode ->
-                                        new PersistentCache(node, folder, loop, caches, mode, config.rewriteMin()))));
+                                .map(mode -> new PersistentCache(
+                                        node, folder, threads::of, caches, mode, config.rewriteMin()))));
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
-        LocalClient client = new LocalClient(server.cluster(), server.loop());
+        LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
         node.offer(CacheClient.class, client);
-        node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
+        node.access().onChange(server.cluster()::pollSoon);
+        LeaderHandover handover = new LeaderHandover(node);
+        server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop, handover));
         CacheMetrics.register(node.metrics(), server.cluster());
         return new Running(
                 server,

@@ -1,41 +1,42 @@
 package meridian.cache;
 
 import io.netty.channel.EventLoop;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import meridian.base.Address;
 import meridian.base.Environment;
 import meridian.cache.cluster.CacheCluster;
+import meridian.cache.cluster.CacheThreads;
 import meridian.cache.cluster.ClientMemory;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
+import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Settings;
 import meridian.cache.script.LibraryStore;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
 
-/** The cache's listener, and the thread that runs all its commands. */
+/** The cache's listener, and the threads that serve its clients and run its shards. */
 final class CacheServer implements AutoCloseable {
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
     static final int CONNECTIONS_MAX = 10_000;
 
-    private final Sockets sockets = Sockets.alone(1, EventLoops.Io.AUTO);
-    private final EventLoop loop = sockets.loops().next();
+    private final CacheThreads threads;
     private final SlowReaders slow = new SlowReaders();
     private final CacheCluster cacheCluster;
     private final Listener listener;
 
     /** Creates the shard placement. */
     interface Spreading {
-        /**
-         * @param loop the thread that runs commands
-         * @param caches one for each shard
-         */
-        CacheCluster cacheCluster(EventLoop loop, Listener listener, CacheCluster.Around around, List<Cache> caches);
+        /** @param caches one for each shard */
+        CacheCluster cacheCluster(
+                CacheThreads threads, Listener listener, CacheCluster.Around around, List<Cache> caches);
     }
 
     private CacheServer(
@@ -45,41 +46,42 @@ final class CacheServer implements AutoCloseable {
             Function<Sockets, Listener> listen,
             Function<EventLoop, AccessRules> rules,
             Spreading spreading) {
+        Sockets sockets = Sockets.alone(
+                Math.min(config.shards(), Runtime.getRuntime().availableProcessors()), EventLoops.Io.AUTO);
+        this.threads = new CacheThreads(sockets.loops().all());
         this.listener = listen.apply(sockets);
+        // Each thread has its own script cache.
+        Map<EventLoop, CommandTable> commands = new HashMap<>();
+        IntFunction<CommandTable> commandsOf =
+                shard -> commands.computeIfAbsent(threads.of(shard), _ -> Commands.table(libraries));
         CacheCluster.Around around = new CacheCluster.Around(
-                Commands.table(libraries),
-                rules.apply(loop),
+                commandsOf.apply(0),
+                rules.apply(threads.control()),
                 config.requestMax(),
                 new ClientMemory(config.clientLimit()));
         this.cacheCluster = spreading.cacheCluster(
-                loop,
+                threads,
                 listener,
                 around,
-                Stream.generate(() -> new Cache(
-                                around.commands(),
+                IntStream.range(0, config.shards())
+                        .mapToObj(shard -> new Cache(
+                                commandsOf.apply(shard),
                                 new Settings(config.memory(), config.eviction()),
                                 around.rules(),
                                 ports.clock(),
                                 ports.randomness()))
-                        .limit(config.shards())
                         .toList());
         boolean insecure = config.port().isOpen();
         listener.accept(client -> {
             cacheCluster.use();
             Connection.open(client, cacheCluster, slow, insecure);
         });
-        cacheCluster.onFirstUse(
-                () -> {
-                    sockets.every(loop, POLL_INTERVAL, cacheCluster::poll);
-                    cacheCluster.poll();
-                },
-                loop);
     }
 
     /**
      * Starts listening.
      *
-     * @param rules creates the access rules for the command thread
+     * @param rules creates the access rules with the control thread
      */
     static CacheServer start(
             CacheConfig config,
@@ -99,16 +101,15 @@ final class CacheServer implements AutoCloseable {
                 ports,
                 sockets -> Listener.bindOrRetry(sockets, "cache", config.port(), CONNECTIONS_MAX, ports.disk()),
                 _ -> AccessRules.NONE,
-                (_, _, around, caches) -> CacheCluster.alone(around, caches));
+                (threads, _, around, caches) -> CacheCluster.alone(threads, around, caches));
     }
 
     Address address() {
         return listener.address();
     }
 
-    /** The thread that runs commands. */
-    EventLoop loop() {
-        return loop;
+    CacheThreads threads() {
+        return threads;
     }
 
     CacheCluster cluster() {
@@ -117,6 +118,7 @@ final class CacheServer implements AutoCloseable {
 
     @Override
     public void close() {
+        threads.close();
         listener.close();
         cacheCluster.save();
     }

@@ -9,7 +9,7 @@ import meridian.raft.Replicator;
 import meridian.raft.Role;
 
 /**
- * Runs while the cache's thread is stuck. On the store's leader that thread also chooses the primaries, so a failover needs
+ * Runs while a thread of the cache is stuck. The store's leader needs all of them to choose primaries, so a failover needs
  * another leader.
  */
 final class LeaderHandover implements Runnable {

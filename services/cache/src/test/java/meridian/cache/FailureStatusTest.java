@@ -3,6 +3,7 @@ package meridian.cache;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,9 +11,12 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import meridian.base.NodeId;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
@@ -30,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class FailureStatusTest {
     /** The cache component, with access to each node's server. */
-    private record Observed(Map<NodeContext, CacheServer> servers) implements Component<CacheConfig> {
+    private record Observed(Map<NodeId, CacheServer> servers) implements Component<CacheConfig> {
         @Override
         public String name() {
             return "cache";
@@ -54,7 +58,7 @@ class FailureStatusTest {
         @Override
         public RunningComponent start(CacheConfig config, NodeContext node) {
             CacheComponent.Running running = (CacheComponent.Running) new CacheComponent().start(config, node);
-            servers.put(node, running.server());
+            servers.put(node.links().self(), running.server());
             return running;
         }
     }
@@ -78,7 +82,10 @@ class FailureStatusTest {
             NodeContext stuck = nodes.cluster().node(primary);
             stuck.store().transferLeadership(stuck.links().self()).join();
             await(Role.LEADER, () -> stuck.store().group().role());
-            Objects.requireNonNull(cache.servers.get(stuck)).loop().execute(proceed::acquireUninterruptibly);
+            Objects.requireNonNull(cache.servers.get(stuck.links().self()))
+                    .threads()
+                    .of(0)
+                    .execute(proceed::acquireUninterruptibly);
             try {
                 await("the error", () -> status(stuck), text -> text.contains("false") && text.contains("is stuck"));
                 await(
@@ -90,7 +97,49 @@ class FailureStatusTest {
             } finally {
                 proceed.release();
             }
-            await("recovery", () -> status(stuck), text -> text.contains(": copy"));
+            await("recovery", () -> status(stuck), text -> text.contains(": replica"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_node_with_one_stuck_thread_gives_up_the_shards_of_its_other_threads() {
+        assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "needs two processors");
+        Observed cache = new Observed(new ConcurrentHashMap<>());
+        Semaphore proceed = new Semaphore(0);
+        try (CacheNodes nodes = new CacheNodes(
+                TestCluster.ofSize(3).with(cache).settings("cache: {shards: 2}").start())) {
+            assertThat(nodes.request(0, "mset", "a", "1", "b", "2")).isEqualTo("+OK");
+            await(
+                    2L,
+                    () -> cache.servers.values().stream()
+                            .filter(each -> each.cluster().owned() == 1)
+                            .count());
+            await(":1", () -> nodes.request(0, "wait", "1", "1000"));
+            IntFunction<CacheServer> server = node -> Objects.requireNonNull(
+                    cache.servers.get(nodes.cluster().node(node).links().self()));
+            int stuck = IntStream.range(0, 3)
+                    .filter(node -> server.apply(node)
+                            .cluster()
+                            .primary(1)
+                            .equals(Optional.of(
+                                    nodes.cluster().node(node).links().self())))
+                    .findAny()
+                    .orElseThrow();
+            int other = (stuck + 1) % 3;
+            Optional<NodeId> before = server.apply(stuck).cluster().primary(1);
+            server.apply(stuck).threads().of(0).execute(proceed::acquireUninterruptibly);
+            try {
+                await(Optional.empty(), () -> server.apply(stuck).cluster().primary(1));
+                await(
+                        "another primary",
+                        () -> server.apply(other).cluster().primary(1),
+                        now -> now.isPresent() && !now.equals(before));
+                assertThat(nodes.request(other, "mget", "a", "b")).isEqualTo("[$1, $2]");
+            } finally {
+                proceed.release();
+            }
+            assertThat(nodes.request(stuck, "mget", "a", "b")).isEqualTo("[$1, $2]");
         }
     }
 

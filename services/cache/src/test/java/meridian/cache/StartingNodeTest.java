@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Machine;
 import meridian.cache.cluster.CacheCluster;
+import meridian.cache.cluster.CacheThreads;
 import meridian.cache.cluster.ClientMemory;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
@@ -65,7 +66,7 @@ class StartingNodeTest {
         // More arguments than an unauthenticated client may send.
         List<String> command = Collections.nCopies(20, "exists");
         try {
-            assertThat(new LocalClient(CacheCluster.alone(around, shards), loop)
+            assertThat(new LocalClient(CacheCluster.alone(new CacheThreads(List.of(loop)), around, shards), loop)
                             .execute(Caller.ANONYMOUS, List.of(command)))
                     .containsExactly(":0");
         } finally {

@@ -2,10 +2,10 @@ package meridian.cache.cluster;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
@@ -14,8 +14,7 @@ import meridian.net.Service;
 import meridian.net.Transport;
 
 /**
- * Delivers published messages, at most once, to the first shard of each region, where subscribers are. Used by the
- * cache's thread.
+ * Delivers published messages, at most once, to the first shard of each region, where subscribers are. Thread-safe.
  */
 final class Broadcast {
     private static final Service SERVICE = Service.named("cache-publish", Service.Lane.BULK);
@@ -27,8 +26,9 @@ final class Broadcast {
     private final EventLoop loop;
     private final ShardController placement;
     private final ShardRole first;
-    private final Map<NodeId, Long> unconfirmed = new HashMap<>();
+    private final Map<NodeId, Long> unconfirmed = new ConcurrentHashMap<>();
 
+    /** @param loop of the first shard */
     Broadcast(Transport links, EventLoop loop, ShardController placement, ShardRole first) {
         this.links = links;
         this.loop = loop;
@@ -63,7 +63,7 @@ final class Broadcast {
         unconfirmed.merge(node, bytes, Long::sum);
         CompletableFuture<byte[]> sent =
                 node.equals(links.self()) ? deliver(message) : links.call(node, SERVICE, message, TIMEOUT);
-        sent.whenCompleteAsync((_, _) -> unconfirmed.merge(node, -bytes, Long::sum), loop);
+        sent.whenComplete((_, _) -> unconfirmed.merge(node, -bytes, Long::sum));
     }
 
     private CompletableFuture<byte[]> deliver(byte[] message) {

@@ -4,10 +4,11 @@ import io.netty.channel.EventLoop;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -36,16 +37,24 @@ import meridian.net.Transport;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
-/** The cache's shards and their primaries. Used by the cache's thread. */
+/** The cache's shards and their primaries. Shared by all of the cache's threads. */
 public final class CacheCluster {
+    private final CacheThreads threads;
+    private final PollTimer timer;
     private final Around around;
     private final List<Cache> caches;
     private final @Nullable Shards cluster;
     private final CompletableFuture<Void> firstUse = new CompletableFuture<>();
 
+    /** The last poll of each shard. Used by the control thread. */
+    private final Map<Integer, CompletableFuture<Void>> polls = new HashMap<>();
+
+    private long commandsAtLastPoll;
+
     /**
      * Dependencies of all client handlers.
      *
+     * @param commands for routing; a shard runs those of its own table
      * @param requestMax the maximum command size, in bytes
      */
     public record Around(CommandTable commands, AccessRules rules, int requestMax, ClientMemory clientMemory) {}
@@ -67,24 +76,27 @@ public final class CacheCluster {
             Optional<DurableKeys> durable,
             Optional<BackupSource> backup) {}
 
-    private CacheCluster(Around around, List<Cache> caches, @Nullable Shards cluster) {
+    private CacheCluster(
+            CacheThreads threads, PollTimer timer, Around around, List<Cache> caches, @Nullable Shards cluster) {
+        this.threads = threads;
+        this.timer = timer;
         this.around = around;
         this.caches = caches;
         this.cluster = cluster;
+        firstUse.thenRunAsync(() -> timer.start(this::poll), threads.control());
     }
 
     /** All shards are local. */
-    public static CacheCluster alone(Around around, List<Cache> caches) {
+    public static CacheCluster alone(CacheThreads threads, Around around, List<Cache> caches) {
         for (int i = 0; i < caches.size(); i++) {
             caches.get(i).know(new Topology.Alone(i, caches.size()));
         }
-        return new CacheCluster(around, caches, null);
+        return new CacheCluster(threads, new PollTimer(threads.control()), around, caches, null);
     }
 
     /**
      * The cache's dependencies on its node.
      *
-     * @param loop the cache's thread
      * @param ready whether users and roles are known; no client is served before
      */
     public record Surroundings(
@@ -95,7 +107,7 @@ public final class CacheCluster {
             Environment ports,
             Encryption encryption,
             Path folder,
-            EventLoop loop,
+            CacheThreads threads,
             BooleanSupplier ready,
             Supplier<Optional<String>> diskRefusal) {}
 
@@ -138,32 +150,39 @@ public final class CacheCluster {
     /** @param caches one for each shard */
     public static CacheCluster over(
             Around around, List<Cache> caches, Layout layout, Surroundings node, Optional<PersistentCache> persistent) {
-        ForwardingProxy relay = new ForwardingProxy(node.links(), node.loop(), caches, around);
+        CacheThreads threads = node.threads();
+        PollTimer timer = new PollTimer(threads.control());
+        ForwardingProxy relay = new ForwardingProxy(node.links(), threads, caches, around);
         Roles roles = persistent
                 .map(each -> persistentRoles(each, node, relay))
                 .orElseGet(() -> inMemoryRoles(caches, layout, node, relay));
         List<ShardRole> shards = roles.shards;
-        ShardController placement = new ShardController(node, layout, shards);
-        Broadcast broadcast = new Broadcast(node.links(), node.loop(), placement, shards.getFirst());
-        Optional<DurableKeys> durable = Optional.of(layout.durable())
-                .filter(prefixes -> !prefixes.isEmpty())
-                .map(prefixes -> new DurableKeys(
-                        prefixes,
-                        node.state(),
-                        around.commands(),
-                        around.rules(),
-                        node.ports(),
-                        node.loop(),
-                        node.diskRefusal()));
+        ShardController placement = new ShardController(node, layout, shards, timer);
+        Broadcast broadcast = new Broadcast(node.links(), threads.of(0), placement, shards.getFirst());
+        Map<EventLoop, DurableKeys> durable = new HashMap<>();
         for (int i = 0; i < caches.size(); i++) {
             int shard = i;
             caches.get(i).know(new Known(placement, node.links().self().name(), i));
             caches.get(i).broadcast((channel, text) -> broadcast.publish(shard, channel, text));
-            durable.ifPresent(caches.get(i)::delegate);
+            if (!layout.durable().isEmpty()) {
+                DurableKeys keys = durable.computeIfAbsent(
+                        threads.of(i),
+                        loop -> new DurableKeys(
+                                layout.durable(),
+                                node.state(),
+                                caches.get(shard).commands(),
+                                around.rules(),
+                                node.ports(),
+                                loop,
+                                node.diskRefusal()));
+                caches.get(i).delegate(keys);
+            }
         }
         broadcast.start();
         relay.start(shard -> shards.get(shard).isOwn());
         CacheCluster cacheCluster = new CacheCluster(
+                threads,
+                timer,
                 around,
                 caches,
                 new Shards(
@@ -172,7 +191,7 @@ public final class CacheCluster {
                         relay,
                         shards,
                         roles.save,
-                        durable,
+                        Optional.ofNullable(durable.get(threads.of(0))),
                         persistent.map(each ->
                                 each.backupSource(shard -> shards.get(shard).primary()))));
         placement.start(cacheCluster::use);
@@ -196,16 +215,19 @@ public final class CacheCluster {
     private static Roles inMemoryRoles(List<Cache> caches, Layout layout, Surroundings node, ForwardingProxy relay) {
         List<LocalShard> shards = new ArrayList<>();
         for (int i = 0; i < caches.size(); i++) {
-            shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
+            shards.add(new LocalShard(
+                    i, caches.get(i), layout, node.links(), node.threads().of(i), relay));
         }
         List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
         node.links().serve(RegionSync.SERVICE, (from, message) -> {
             ByteReader in = new ByteReader(message);
-            return CompletableFuture.supplyAsync(() -> shards.get(in.number()).receive(from, in), node.loop());
+            int shard = in.number();
+            return CompletableFuture.supplyAsync(
+                    () -> shards.get(shard).receive(from, in), node.threads().of(shard));
         });
         ReplicationReceiver.serve(
                 node.links(),
-                node.loop(),
+                node.threads(),
                 shards.stream().map(LocalShard::follower).toList());
         return new Roles(
                 List.copyOf(shards),
@@ -223,8 +245,9 @@ public final class CacheCluster {
         return firstUse.isDone();
     }
 
-    public void onFirstUse(Runnable action, Executor executor) {
-        firstUse.thenRunAsync(action, executor);
+    /** Ends the longer poll interval of an idle cache. */
+    public void pollSoon() {
+        timer.activate();
     }
 
     /** Returns the snapshot files of the shards; none without a warm start. */
@@ -245,7 +268,7 @@ public final class CacheCluster {
         return files;
     }
 
-    /** Completes the files. Called after the cache's thread has stopped. */
+    /** Completes the files. Called after the cache's threads have stopped. */
     public void save() {
         if (cluster != null) {
             cluster.save.run();
@@ -292,21 +315,36 @@ public final class CacheCluster {
         }
     }
 
-    /** Called several times a second. */
-    public void poll() {
-        if (around.rules().pollChange()) {
-            caches.forEach(Revocation::apply);
+    private void poll() {
+        long commands =
+                caches.stream().mapToLong(cache -> cache.counts().commands()).sum();
+        if (cluster == null || commands != commandsAtLastPoll) {
+            commandsAtLastPoll = commands;
+            timer.activate();
         }
-        if (cluster == null) {
-            caches.forEach(cache -> {
-                cache.settings().share(caches.size());
-                cache.expireSome();
-            });
-        } else {
+        if (around.rules().pollChange()) {
+            IntStream.range(0, caches.size())
+                    .forEach(shard -> threads.run(shard, () -> Revocation.apply(caches.get(shard))));
+        }
+        if (cluster != null) {
             cluster.placement.poll();
-            cluster.durable.filter(_ -> isHere(0)).ifPresent(DurableKeys::removeExpired);
-            long memory = cluster.placement.map().mostOnOneNode();
-            caches.forEach(cache -> cache.settings().share(memory));
+        }
+        // A shard is skipped until its thread has run the previous poll.
+        for (int i = 0; i < caches.size(); i++) {
+            polls.compute(
+                    i,
+                    (shard, last) -> last == null || last.isDone() ? threads.run(shard, () -> pollShard(shard)) : last);
+        }
+    }
+
+    private void pollShard(int shard) {
+        Cache cache = caches.get(shard);
+        if (cluster == null) {
+            cache.settings().share(caches.size());
+            cache.expireSome();
+        } else {
+            cluster.placement.tick(shard);
+            cluster.durable.filter(_ -> shard == 0 && isHere(0)).ifPresent(DurableKeys::removeExpired);
         }
     }
 
@@ -381,6 +419,16 @@ public final class CacheCluster {
     }
 
     Optional<ClientHandler> open(int shard, Session.Line client, Caller caller) {
+        if (!threads.of(shard).inEventLoop()) {
+            return isHere(shard) || primary(shard).isPresent()
+                    ? Optional.of(new ThreadBridge(
+                            client,
+                            threads.current(),
+                            threads.of(shard),
+                            around.clientMemory(),
+                            line -> open(shard, line, caller)))
+                    : Optional.empty();
+        }
         if (isHere(shard)) {
             return Optional.of(new Session(caches.get(shard), client, around, caller));
         }

@@ -1,19 +1,23 @@
 package meridian.cache.cluster;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Global limit on client memory besides keys: unfinished and queued commands, subscriptions, watched keys. Above it the
- * largest client is disconnected, as by Redis' {@code maxmemory-clients}. Used by the cache's thread; metrics may be
- * read elsewhere.
+ * largest client is disconnected, as by Redis' {@code maxmemory-clients}. Thread-safe.
  */
 public final class ClientMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
+
+    /** Smaller changes are not recorded, so that most commands take no lock. */
+    private static final int PRECISION_BYTES = 2 << 10;
 
     private final long limit;
     private final Set<Account> accounts = new HashSet<>();
@@ -25,64 +29,81 @@ public final class ClientMemory {
         this.limit = limit;
     }
 
-    public long used() {
+    public synchronized long used() {
         return used;
     }
 
-    public long evictions() {
+    public synchronized long evictions() {
         return evictions;
     }
 
-    Account open(ClientHandler holder, Session.Line client) {
-        Account account = new Account(holder, client);
+    /** @param release frees the memory of an evicted client, on the client's thread */
+    synchronized Account open(Runnable release, Session.Line client) {
+        Account account = new Account(release, client);
         accounts.add(account);
         return account;
     }
 
-    /** The memory of one client. */
+    /** Returns the accounts to evict. */
+    private synchronized List<Account> resize(Account account, long bytes) {
+        if (accounts.contains(account)) {
+            used += bytes - account.held;
+            account.held = bytes;
+        }
+        List<Account> evicted = new ArrayList<>();
+        while (used > limit) {
+            Account largest = Collections.max(accounts, Comparator.comparingLong(each -> each.held));
+            // With exponential backoff, or clients could fill the log.
+            if (Long.bitCount(++evictions) == 1) {
+                LOG.warn(
+                        "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",
+                        largest.client.address(),
+                        largest.held,
+                        evictions);
+            }
+            remove(largest);
+            evicted.add(largest);
+        }
+        return evicted;
+    }
+
+    private synchronized void remove(Account account) {
+        if (accounts.remove(account)) {
+            used -= account.held;
+        }
+    }
+
+    /** The memory of one client. Used by the client's thread. */
     final class Account {
-        private final ClientHandler holder;
+        private final Runnable release;
         private final Session.Line client;
         private long held;
-        private boolean closed;
 
-        private Account(ClientHandler holder, Session.Line client) {
-            this.holder = holder;
+        private Account(Runnable release, Session.Line client) {
+            this.release = release;
             this.client = client;
         }
 
         /** May disconnect any client, including this one: call it between commands. */
         void update(long bytes) {
-            if (closed) {
-                return;
-            }
-            used += bytes - held;
-            held = bytes;
-            while (used > limit) {
-                Collections.max(accounts, Comparator.comparingLong(each -> each.held))
-                        .evict();
+            if (Math.abs(bytes - held) >= PRECISION_BYTES) {
+                for (Account evicted : resize(this, bytes)) {
+                    if (evicted.equals(this)) {
+                        disconnect();
+                    } else {
+                        evicted.client.later(0, evicted::disconnect);
+                    }
+                }
             }
         }
 
-        private void evict() {
-            // With exponential backoff, or clients could fill the log.
-            if (Long.bitCount(++evictions) == 1) {
-                LOG.warn(
-                        "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",
-                        client.address(),
-                        held,
-                        evictions);
-            }
-            close();
-            holder.end();
+        private void disconnect() {
+            release.run();
             client.close();
         }
 
         void close() {
-            closed = true;
-            accounts.remove(this);
-            used -= held;
-            held = 0;
+            remove(this);
         }
     }
 }

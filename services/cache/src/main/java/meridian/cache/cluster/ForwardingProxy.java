@@ -5,13 +5,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntPredicate;
 import meridian.access.Caller;
 import meridian.base.ByteReader;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Proxy for clients whose session is on another node. Their traffic crosses the inter-node link in acknowledged chunks,
- * so a client that does not read blocks only itself.
+ * so a client that does not read blocks only itself. On both nodes a client is handled by its shard's thread.
  */
 final class ForwardingProxy {
     /** From the client's node to the primary. */
@@ -44,23 +45,20 @@ final class ForwardingProxy {
     private static final int CLOSE = 2;
 
     private final Transport links;
-    private final EventLoop loop;
+    private final CacheThreads threads;
     private final List<Cache> caches;
     private final CacheCluster.Around around;
-    private final Map<Long, Passed> passed = new HashMap<>();
-    private final Map<Visitor, RemoteLine> visitors = new HashMap<>();
+    private final Map<Long, Passed> passed = new ConcurrentHashMap<>();
+    private final Map<Visitor, RemoteLine> visitors = new ConcurrentHashMap<>();
+    private final AtomicLong lastId = new AtomicLong();
     private IntPredicate isPrimary = _ -> false;
-    private long last;
 
     private record Visitor(NodeId from, long id) {}
 
-    /**
-     * @param loop the cache's thread
-     * @param caches one for each shard
-     */
-    ForwardingProxy(Transport links, EventLoop loop, List<Cache> caches, CacheCluster.Around around) {
+    /** @param caches one for each shard */
+    ForwardingProxy(Transport links, CacheThreads threads, List<Cache> caches, CacheCluster.Around around) {
         this.links = links;
-        this.loop = loop;
+        this.threads = threads;
         this.caches = caches;
         this.around = around;
     }
@@ -68,15 +66,8 @@ final class ForwardingProxy {
     /** @param primary whether this node is the shard's primary; otherwise no session is opened here */
     void start(IntPredicate primary) {
         isPrimary = primary;
-        links.serve(
-                THERE,
-                (from, message) -> CompletableFuture.supplyAsync(
-                                () -> arrive(from, new ByteReader(message), message), loop)
-                        .thenCompose(taken -> taken));
-        links.serve(
-                BACK,
-                (_, message) -> CompletableFuture.runAsync(() -> reconnect(new ByteReader(message), message), loop)
-                        .thenApply(_ -> CONFIRMED));
+        links.serve(THERE, this::receiveRequest);
+        links.serve(BACK, (_, message) -> receiveReply(message));
     }
 
     private static ByteWriter message(long id, int kind, int capacity) {
@@ -85,12 +76,16 @@ final class ForwardingProxy {
 
     /** Sends chunks in order, and tracks the bytes in flight. */
     abstract class Pieces {
+        final int shard;
+        final EventLoop loop;
         private final NodeId to;
         private final Service service;
         private final long id;
         private int unconfirmed;
 
-        Pieces(NodeId to, Service service, long id) {
+        Pieces(NodeId to, Service service, long id, int shard) {
+            this.shard = shard;
+            this.loop = threads.of(shard);
             this.to = to;
             this.service = service;
             this.id = id;
@@ -134,13 +129,11 @@ final class ForwardingProxy {
     /** A client whose session is elsewhere. */
     private final class Passed extends Pieces implements ClientHandler {
         private final long id;
-        private final int shard;
         private final Session.Line client;
 
         Passed(NodeId primary, int shard, long id, Session.Line client) {
-            super(primary, THERE, id);
+            super(primary, THERE, id, shard);
             this.id = id;
-            this.shard = shard;
             this.client = client;
         }
 
@@ -153,6 +146,14 @@ final class ForwardingProxy {
         @Override
         public void run() {
             // Input was forwarded immediately.
+        }
+
+        void handle(int kind, ByteBuf data) {
+            if (kind == DATA && passed.containsKey(id)) {
+                client.send(data);
+            } else if (passed.remove(id) != null) {
+                client.close();
+            }
         }
 
         @Override
@@ -177,7 +178,7 @@ final class ForwardingProxy {
     }
 
     ClientHandler pass(NodeId primary, int shard, Session.Line client, Caller caller) {
-        Passed next = new Passed(primary, shard, ++last, client);
+        Passed next = new Passed(primary, shard, lastId.incrementAndGet(), client);
         passed.put(next.id, next);
         next.send(
                 message(next.id, OPEN, client.address().length())
@@ -191,70 +192,74 @@ final class ForwardingProxy {
         return next;
     }
 
-    private void reconnect(ByteReader in, byte[] message) {
+    private CompletableFuture<byte[]> receiveReply(byte[] message) {
+        ByteReader in = new ByteReader(message);
         Passed client = passed.get(in.varint());
-        boolean data = in.u8() == DATA;
-        if (client != null && data) {
-            client.client.send(Unpooled.wrappedBuffer(message, in.position(), message.length - in.position()));
-        } else if (client != null) {
-            passed.remove(client.id);
-            client.client.close();
-        }
+        return client == null
+                ? CompletableFuture.completedFuture(CONFIRMED)
+                : CompletableFuture.runAsync(() -> client.handle(in.u8(), rest(in, message)), client.loop)
+                        .thenApply(_ -> CONFIRMED);
+    }
+
+    private static ByteBuf rest(ByteReader in, byte[] message) {
+        return Unpooled.wrappedBuffer(message, in.position(), message.length - in.position());
     }
 
     // On the primary.
 
-    private CompletableFuture<byte[]> arrive(NodeId from, ByteReader in, byte[] message) {
+    /** Runs on the link's thread. Only a client's first message names its shard. */
+    private CompletableFuture<byte[]> receiveRequest(NodeId from, byte[] message) {
+        ByteReader in = new ByteReader(message);
         Visitor visitor = new Visitor(from, in.varint());
+        int kind = in.u8();
+        if (kind == OPEN) {
+            visitors.put(visitor, new RemoteLine(visitor, in.number(), in.text(), in.bool()));
+        }
         RemoteLine line = visitors.get(visitor);
-        switch (in.u8()) {
-            case OPEN -> {
-                int shard = in.number();
-                if (shard < caches.size() && isPrimary.test(shard)) {
-                    RemoteLine next = new RemoteLine(visitor, shard, in.text(), in.bool());
-                    String user = in.text();
-                    Caller caller = CallerText.parse(in.hasMore() ? in.text() : user);
-                    next.session = new Session(caches.get(shard), next, around, caller);
-                    visitors.put(visitor, next);
-                } else {
-                    links.call(from, BACK, message(visitor.id, CLOSE, 0).toArray(), TIMEOUT);
-                }
-            }
-            case DATA -> {
-                if (line != null) {
-                    line.session()
-                            .receive(Unpooled.wrappedBuffer(message, in.position(), message.length - in.position()));
-                    line.session().run();
-                    return line.taken();
-                }
-                // It was closed meanwhile.
-                links.call(from, BACK, message(visitor.id, CLOSE, 0).toArray(), TIMEOUT);
-            }
-            default -> {
-                if (line != null) {
-                    visitors.remove(visitor);
-                    line.end();
-                }
-            }
+        if (line != null) {
+            return CompletableFuture.supplyAsync(() -> line.handle(kind, in, message), line.loop)
+                    .thenCompose(taken -> taken);
+        }
+        if (kind == DATA) {
+            // It was closed meanwhile.
+            links.call(from, BACK, message(visitor.id, CLOSE, 0).toArray(), TIMEOUT);
         }
         return CompletableFuture.completedFuture(CONFIRMED);
     }
 
     private final class RemoteLine extends Pieces implements Session.Line {
         private final Visitor visitor;
-        private final int shard;
         private final String address;
         private final boolean local;
         private final List<CompletableFuture<byte[]>> unanswered = new ArrayList<>();
         private boolean listening = true;
+        private boolean closed;
         private @Nullable Session session;
 
         RemoteLine(Visitor visitor, int shard, String address, boolean local) {
-            super(visitor.from, BACK, visitor.id);
+            super(visitor.from, BACK, visitor.id, shard);
             this.visitor = visitor;
-            this.shard = shard;
             this.address = address;
             this.local = local;
+        }
+
+        CompletableFuture<byte[]> handle(int kind, ByteReader in, byte[] message) {
+            if (kind == CLOSE) {
+                broken();
+            } else if (closed) {
+                send(message(visitor.id, CLOSE, 0).toArray(), 0);
+            } else if (kind == DATA) {
+                session().receive(rest(in, message));
+                session().run();
+                return taken();
+            } else if (shard < caches.size() && isPrimary.test(shard)) {
+                String user = in.text();
+                session =
+                        new Session(caches.get(shard), this, around, CallerText.parse(in.hasMore() ? in.text() : user));
+            } else {
+                close();
+            }
+            return CompletableFuture.completedFuture(CONFIRMED);
         }
 
         Session session() {
@@ -294,11 +299,6 @@ final class ForwardingProxy {
             }
         }
 
-        void end() {
-            session().end();
-            confirm();
-        }
-
         @Override
         void ready() {
             session().run();
@@ -306,17 +306,20 @@ final class ForwardingProxy {
 
         @Override
         void broken() {
-            if (visitors.remove(visitor) != null) {
-                end();
+            closed = true;
+            visitors.remove(visitor, this);
+            if (session != null) {
+                session.end();
             }
+            confirm();
         }
 
         @Override
         public void close() {
-            if (visitors.remove(visitor) != null) {
+            if (visitors.remove(visitor, this)) {
                 send(message(visitor.id, CLOSE, 0).toArray(), 0);
-                end();
             }
+            broken();
         }
 
         @Override

@@ -25,7 +25,7 @@ final class LocalShard implements ShardRole {
     private final ForwardingProxy relay;
     private final Optional<RegionSync> sync;
     private ShardMap.Shard now = ShardMap.Shard.UNASSIGNED;
-    private Optional<NodeId> primary = Optional.empty();
+    private volatile Optional<NodeId> primary = Optional.empty();
     private long positionAtTakeover;
 
     LocalShard(
@@ -118,6 +118,11 @@ final class LocalShard implements ShardRole {
                 && (isMine()
                         ? replicas.replicas() >= now.replicas().size()
                         : !now.isOn(self.name()) || follower.holding().whole());
+    }
+
+    @Override
+    public boolean needsFrequentPolls() {
+        return isOwn() && (sync.isPresent() || cache.hasExpiringKeys());
     }
 
     byte[] receive(NodeId sender, ByteReader deltas) {

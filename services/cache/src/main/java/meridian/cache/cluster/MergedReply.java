@@ -74,6 +74,11 @@ final class MergedReply {
         return whole;
     }
 
+    /** Whether any part has arrived. */
+    boolean isStarted() {
+        return bytes > 0 || whole != null;
+    }
+
     /** Whether {@code CLIENT REPLY} has turned it off. */
     boolean isMuted() {
         return muted;

@@ -83,6 +83,12 @@ final class PersistentRole implements ShardRole {
         startingTicks = Math.max(0, startingTicks - 1);
     }
 
+    /** Its timeouts and its fsync interval are counted in ticks. */
+    @Override
+    public boolean needsFrequentPolls() {
+        return true;
+    }
+
     private boolean mayBeWritable() {
         return !now.isOn(self.name()) || shard.isWritableOn(now.owner());
     }

@@ -1,6 +1,5 @@
 package meridian.cache.cluster;
 
-import io.netty.channel.EventLoop;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,17 +27,15 @@ final class ReplicationReceiver {
     }
 
     /** @param followers of all shards, in order */
-    static void serve(Transport links, EventLoop loop, List<ReplicationReceiver> followers) {
+    static void serve(Transport links, CacheThreads threads, List<ReplicationReceiver> followers) {
         links.serve(ReplicationSender.SERVICE, (_, message) -> {
-            CompletableFuture<byte[]> response = new CompletableFuture<>();
-            loop.execute(() -> {
-                ByteReader in = new ByteReader(message);
-                int shard = in.number();
-                response.complete(new byte[] {
-                    shard < followers.size() ? followers.get(shard).take(in) : ReplicationSender.LOST
-                });
-            });
-            return response;
+            ByteReader in = new ByteReader(message);
+            int shard = in.number();
+            return CacheThreads.logFailure(CompletableFuture.supplyAsync(
+                    () -> new byte[] {
+                        shard < followers.size() ? followers.get(shard).take(in) : ReplicationSender.LOST
+                    },
+                    threads.of(shard)));
         });
     }
 

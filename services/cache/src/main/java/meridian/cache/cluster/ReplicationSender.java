@@ -55,7 +55,7 @@ final class ReplicationSender implements ReplicationFeed {
     private static final int ENTRIES_AT_ONCE = 200;
     private static final int UNCONFIRMED_MAX = 32 << 20;
 
-    /** One second: the retry delay for a failed replica, and the heartbeat interval. */
+    /** The retry delay for a failed replica, and the heartbeat interval: one second, or five while the cache is idle. */
     private static final int POLLS_BETWEEN = 10;
 
     private static final int UNCONFIRMED_WHILE_COPYING = 2 << 20;

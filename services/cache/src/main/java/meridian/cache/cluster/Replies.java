@@ -61,12 +61,15 @@ final class Replies {
         return number(replies.stream().mapToLong(Replies::number).min().orElse(0));
     }
 
-    /** The minimum of each element of arrays with two numbers. */
-    static ByteBuf leastOfPairs(List<ByteBuf> replies) {
-        replies.forEach(Replies::skipLine);
-        ByteBuf first = least(replies);
-        replies.forEach(Replies::skipLine);
-        return Unpooled.wrappedBuffer(text("*2"), first, least(replies));
+    /** The minimum of each element of arrays of numbers. */
+    static ByteBuf leastOfEach(List<ByteBuf> replies) {
+        long length = number(replies.getFirst());
+        ByteBuf all = text("*" + length);
+        for (long i = 0; i < length; i++) {
+            replies.forEach(Replies::skipLine);
+            all.writeBytes(least(replies));
+        }
+        return all;
     }
 
     private static long number(ByteBuf reply) {

@@ -63,9 +63,15 @@ sealed interface Route {
             case "dbsize" -> everywhere(args, shards, Replies::sum);
             case "keys" -> everywhere(args, shards, Replies::joined);
             case "wait" -> everywhere(args, shards, Replies::least);
-            case "waitaof" -> everywhere(args, shards, Replies::leastOfPairs);
-            case "flushall", "bgrewriteaof", "flushdb", "swapdb", "script", "config" ->
-                everywhere(args, shards, Replies::first);
+            case "waitaof" -> everywhere(args, shards, Replies::leastOfEach);
+            case "script" ->
+                everywhere(
+                        args,
+                        shards,
+                        new String(args[1], StandardCharsets.US_ASCII).equalsIgnoreCase("exists")
+                                ? Replies::leastOfEach
+                                : Replies::first);
+            case "flushall", "bgrewriteaof", "flushdb", "swapdb", "config" -> everywhere(args, shards, Replies::first);
             case "randomkey" ->
                 new Several(
                         IntStream.range(0, shards)

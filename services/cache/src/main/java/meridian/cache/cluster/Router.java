@@ -74,6 +74,10 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private byte @Nullable [][] caching;
     private long undelivered;
     private int turn;
+
+    /** The shards that have yet to confirm a change of the connection's state. */
+    private int unconfirmed;
+
     private boolean held;
     private boolean running;
     private boolean again;
@@ -87,7 +91,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         this.decoder = new RequestDecoder(cacheCluster.around().requestMax());
         this.shards = new ShardConnections(cacheCluster, client, this);
         this.transaction = new RoutedTransaction(shards.size(), this);
-        this.account = cacheCluster.around().clientMemory().open(this, client);
+        this.account = cacheCluster.around().clientMemory().open(this::end, client);
         this.redirects = cacheCluster.redirects();
     }
 
@@ -128,7 +132,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         }
         if (!ended) {
             // The rest of a long command must still be read.
-            boolean isBusy = held || postponed != null || responses.size() >= RESPONSES_MAX;
+            boolean isBusy = held || unconfirmed > 0 || postponed != null || responses.size() >= RESPONSES_MAX;
             client.listen(client.isReady()
                     && (!isBusy || incoming.bytes().readableBytes() < UNREAD_MAX)
                     && shards.open().stream().allMatch(ShardConnection::receives));
@@ -136,7 +140,12 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     }
 
     private void takeCommands() {
-        while (!ended && !held && !closing && responses.size() < RESPONSES_MAX && client.isReady()) {
+        while (!ended
+                && !held
+                && unconfirmed == 0
+                && !closing
+                && responses.size() < RESPONSES_MAX
+                && client.isReady()) {
             byte[][] args = postponed == null ? next() : postponed;
             postponed = null;
             if (args == null) {
@@ -271,6 +280,15 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         return can;
     }
 
+    /** Repeats the command that ran alone on another shard, and delays its reply until that has applied it. */
+    private void repeatOn(int shard, byte[][] args, int replies) {
+        unconfirmed++;
+        MergedReply confirmation =
+                new MergedReply(1, Replies::first, true, bytes -> undelivered += bytes, _ -> unconfirmed--);
+        responses.addFirst(confirmation);
+        request(shard, args, replies, confirmation.part(0));
+    }
+
     // Commands.
 
     /** Returns false if it cannot be done yet. */
@@ -397,7 +415,9 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         return forwardAlone(args, 1, reply -> {
             if (!Replies.isError(reply)) {
                 shards.sessionState().put(about, args);
-                IntStream.range(HOME + 1, shards.size()).filter(shards::isOpen).forEach(shard -> ignore(shard, args));
+                IntStream.range(HOME + 1, shards.size())
+                        .filter(shards::isOpen)
+                        .forEach(shard -> repeatOn(shard, args, 1));
             }
         });
     }
@@ -458,13 +478,12 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             if (!Replies.isError(reply)) {
                 topics.apply(name, named);
                 for (int i = HOME + 1; i < shards.size() && !keyEvents.isEmpty(); i++) {
-                    request(
+                    repeatOn(
                             i,
                             Stream.concat(Stream.of(name), keyEvents.stream())
                                     .map(each -> each.getBytes(StandardCharsets.ISO_8859_1))
                                     .toArray(byte[][]::new),
-                            keyEvents.size(),
-                            ShardConnection.Taker.DISCARD);
+                            keyEvents.size());
                 }
             }
         });
@@ -472,16 +491,29 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
 
     @Override
     public boolean mistakesNews() {
-        return !resp3 && !topics.isEmpty();
+        return !resp3 && (!topics.isEmpty() || unconfirmed > 0);
     }
 
     @Override
     public void news(ByteBuf message) {
-        if (ended) {
+        boolean unsubscribed = mistakesNews() && topics.isEmpty();
+        if (ended || unsubscribed) {
             message.release();
-        } else {
+        } else if (undelivered == 0) {
             client.send(message);
+        } else {
+            queueAfterReceivedReplies(message);
         }
+    }
+
+    /** An invalidation must not overtake the value that it invalidates, nor wait for a later command that blocks. */
+    private void queueAfterReceivedReplies(ByteBuf message) {
+        Deque<MergedReply> later = new ArrayDeque<>();
+        while (!responses.isEmpty() && !responses.getLast().isStarted()) {
+            later.addFirst(responses.removeLast());
+        }
+        responses.add(new MergedReply(0, _ -> message, false, bytes -> undelivered += bytes, _ -> {}));
+        responses.addAll(later);
     }
 
     // Closing.

@@ -69,7 +69,7 @@ public final class Session implements ClientHandler, Client.Outlet {
             return "";
         }
 
-        /** Schedules a task on the cache's thread. */
+        /** Schedules a task on the session's thread. For any thread. */
         Future<?> later(long millis, Runnable task);
     }
 
@@ -77,7 +77,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         this.cache = cache;
         this.line = line;
         this.decoder = new RequestDecoder(around.requestMax());
-        this.account = around.clientMemory().open(this, line);
+        this.account = around.clientMemory().open(this::end, line);
         this.repliesMax = Math.clamp(2L * around.requestMax(), Reply.BYTES_MAX, Integer.MAX_VALUE);
         this.outgoing = fresh();
         this.client = cache.connect(this);

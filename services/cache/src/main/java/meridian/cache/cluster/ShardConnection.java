@@ -90,8 +90,10 @@ final class ShardConnection implements Session.Line {
             return false;
         }
         requests = null;
-        there.receive(all);
-        there.run();
+        // Receiving may end this connection.
+        ClientHandler handler = there;
+        handler.receive(all);
+        handler.run();
         return true;
     }
 

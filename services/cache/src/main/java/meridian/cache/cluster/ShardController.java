@@ -1,6 +1,5 @@
 package meridian.cache.cluster;
 
-import io.netty.channel.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
@@ -33,7 +33,7 @@ import meridian.store.Store;
 /**
  * Maintains the {@link ShardMap}: the store's leader polls all nodes, decides, and distributes the map. Its term is
  * part of the map's version, which fences earlier leaders. With a cache per region, each region has a map. Used by the
- * cache's thread.
+ * control thread, unless noted otherwise.
  */
 final class ShardController {
     private static final Service SERVICE = new Service(53, "cache-placement", Service.Lane.URGENT);
@@ -57,8 +57,8 @@ final class ShardController {
     /** Of a version, below the term. */
     private static final int COUNTER_BITS = 24;
 
-    /** Half a second; changes are sent at once. */
-    private static final int POLLS_BETWEEN = 5;
+    /** A node with a stuck thread sends no reports, so all its shards must stop serving before {@link #SILENCE_MAX}. */
+    private static final Duration STUCK_MAX = Duration.ofMillis(3500);
 
     /** A node that the leader has not polled for this long tells it that the cache is in use. */
     private static final Duration UNPOLLED_MAX = Duration.ofSeconds(1);
@@ -66,7 +66,8 @@ final class ShardController {
     private final Store store;
     private final Cluster cluster;
     private final Transport links;
-    private final EventLoop loop;
+    private final CacheThreads threads;
+    private final PollTimer timer;
     private final Ticker ticker;
     private final CacheCluster.Layout layout;
 
@@ -86,8 +87,10 @@ final class ShardController {
 
     private volatile CacheCluster.Health health =
             new CacheCluster.Health(ComponentStatus.State.STARTING, "no primary yet");
-    private volatile Optional<ShardMap> applied = Optional.empty();
-    private Set<NodeId> members = Set.of();
+    private volatile ShardView view;
+    private List<ClusterMember> members = List.of();
+    private boolean reviewing;
+    private long reviewStarted;
     private long term;
     private long leadsSince;
 
@@ -96,16 +99,25 @@ final class ShardController {
 
     private long leaderSeen;
     private long lastContact;
-    private int polls;
+    private long lastRequests;
+
+    /** Of a shard, as read on its thread. */
+    private record State(Holding holding, boolean inSync, Optional<CacheCluster.Health> problem) {
+        static State of(ShardRole shard) {
+            return new State(shard.holding(), shard.isInSync(), shard.problem());
+        }
+    }
 
     /** @param report empty if the node does not take part */
     private record LastReport(long when, String region, Optional<Report> report) {}
 
-    ShardController(CacheCluster.Surroundings node, CacheCluster.Layout layout, List<ShardRole> shards) {
+    ShardController(
+            CacheCluster.Surroundings node, CacheCluster.Layout layout, List<ShardRole> shards, PollTimer timer) {
         this.store = node.store();
         this.cluster = node.cluster();
         this.links = node.links();
-        this.loop = node.loop();
+        this.threads = node.threads();
+        this.timer = timer;
         this.ticker = node.ports().ticker();
         this.ready = node.ready();
         this.layout = layout;
@@ -116,62 +128,51 @@ final class ShardController {
 
         this.leaderSeen = ticker.nanos();
         this.lastContact = leaderSeen - UNPOLLED_MAX.toNanos();
+        this.view = new ShardView(map(region), Map.of(), members, false, 1);
     }
 
     /** @param inUse is called when another node shows that the cache is in use */
     void start(Runnable inUse) {
+        links.onDisconnect(timer::activate);
+        cluster.onChange((_, _) -> timer.activate());
         links.serve(persistent ? PERSISTENT : SERVICE, (_, message) -> {
-            CompletableFuture<byte[]> response = new CompletableFuture<>();
-            loop.execute(() -> {
-                lastContact = ticker.nanos();
-                inUse.run();
-                ByteReader in = new ByteReader(message);
-                take("", ShardMap.read(in));
-                takeRegions(in);
-                response.complete(describe());
-            });
-            return response;
+            inUse.run();
+            return CompletableFuture.supplyAsync(() -> respond(new ByteReader(message)), threads.control())
+                    .thenCompose(response -> response);
         });
     }
 
+    private CompletableFuture<byte[]> respond(ByteReader in) {
+        lastContact = ticker.nanos();
+        take("", ShardMap.read(in));
+        takeRegions(in);
+        timer.pollIfIdle();
+        return states().thenApply(this::describe);
+    }
+
+    /** Completes on the control thread, after all shards have applied the current map. */
+    private CompletableFuture<List<State>> states() {
+        List<CompletableFuture<State>> states = IntStream.range(0, shards.size())
+                .mapToObj(i -> threads.call(i, () -> State.of(shards.get(i))))
+                .toList();
+        return CompletableFuture.allOf(states.toArray(CompletableFuture<?>[]::new))
+                .handleAsync(
+                        (_, _) -> states.stream().map(CompletableFuture::join).toList(),
+                        CacheThreads.direct(threads.control()));
+    }
+
+    /** For any thread. */
     ShardMap map() {
-        return map(region);
+        return view.map();
     }
 
     private ShardMap map(String of) {
         return maps.computeIfAbsent(of, _ -> ShardMap.empty(shards.size()));
     }
 
-    /** A shard's primary in each of the other regions. */
-    Map<String, NodeId> ownersElsewhere(int shard) {
-        Map<String, NodeId> primaries = new TreeMap<>();
-        maps.forEach((name, map) -> {
-            if (!name.equals(region)) {
-                map.shards()
-                        .get(shard)
-                        .ownerIfAny()
-                        .map(NodeId::new)
-                        .filter(members::contains)
-                        .ifPresent(primary -> primaries.put(name, primary));
-            }
-        });
-        return primaries;
-    }
-
-    /**
-     * The nodes of other regions that may have subscribers: the primaries of the first shard, and the members that no
-     * map lists, because the map of their region may not have arrived here yet.
-     */
+    /** A new list. For any thread. */
     List<NodeId> subscribersElsewhere() {
-        List<NodeId> nodes = new ArrayList<>(ownersElsewhere(0).values());
-        if (!region.isEmpty()) {
-            for (NodeId node : others()) {
-                if (maps.values().stream().noneMatch(map -> map.places().containsKey(node.name()))) {
-                    nodes.add(node);
-                }
-            }
-        }
-        return nodes;
+        return region.isEmpty() ? new ArrayList<>() : view.subscribersElsewhere(links.self());
     }
 
     /** Each message begins with the map that all regions share, as versions without regions expect. */
@@ -216,9 +217,38 @@ final class ShardController {
     }
 
     private void apply() {
+        publish();
+        timer.activate();
+        IntStream.range(0, shards.size()).forEach(shard -> threads.run(shard, () -> assign(shard, view)));
+    }
+
+    private void publish() {
         boolean connected = hasLeader || ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
-        for (int i = 0; i < shards.size(); i++) {
-            shards.get(i).poll(map().shards().get(i), connected, ownersElsewhere(i));
+        boolean stuck =
+                reviewing && members.size() > 1 && ticker.since(reviewStarted).compareTo(STUCK_MAX) > 0;
+        Map<String, ShardMap> otherRegions = new TreeMap<>(maps);
+        otherRegions.remove(region);
+        view = new ShardView(
+                map(region),
+                otherRegions,
+                members,
+                connected && !stuck,
+                map(region).mostOnOneNode());
+    }
+
+    private void assign(int shard, ShardView now) {
+        shards.get(shard).poll(now.map().shards().get(shard), now.connected(), now.ownersElsewhere(shard));
+    }
+
+    /** Called on the shard's thread after each {@link #poll}. */
+    void tick(int shard) {
+        ShardView now = view;
+        ShardRole role = shards.get(shard);
+        assign(shard, now);
+        role.tick(now.members(), replicas());
+        role.cache().settings().share(now.memoryShares());
+        if (role.needsFrequentPolls()) {
+            timer.activate();
         }
     }
 
@@ -227,18 +257,23 @@ final class ShardController {
         return !region.isEmpty()
                 && cluster.members().stream()
                         .filter(member ->
-                                map().places().containsKey(member.node().name()))
+                                map(region).places().containsKey(member.node().name()))
                         .allMatch(member -> member.isAlive() || member.liveness() == ClusterMember.Liveness.STOPPED);
     }
 
     /** Called several times a second. */
     void poll() {
         Replicator.Status group = store.group();
-        List<ClusterMember> all = cluster.members();
-        members = all.stream().map(ClusterMember::node).collect(Collectors.toSet());
-        hasLeader = group.leader().isPresent();
-        if (hasLeader) {
+        members = cluster.members();
+        if (hasLeader || group.leader().isPresent()) {
             leaderSeen = ticker.nanos();
+        }
+        hasLeader = group.leader().isPresent();
+        publish();
+        boolean overdue =
+                term == 0 ? ticker.since(lastContact).compareTo(PollTimer.OVERDUE) >= 0 : !requested.isEmpty();
+        if (overdue || reviewing || !hasLeader || !members.stream().allMatch(ClusterMember::isAlive)) {
+            timer.activate();
         }
         if (group.leader().filter(links.self()::equals).isPresent()) {
             lead(group.term());
@@ -249,13 +284,35 @@ final class ShardController {
                 request(group.leader().get());
             }
         }
-        apply();
-        shards.forEach(shard -> shard.tick(all, replicas()));
-        applied = Optional.of(map());
-        health = shards.stream()
-                .flatMap(shard -> shard.problem().stream())
+        review();
+    }
+
+    /** Updates the health, and on the leader the maps, from the state of this node's shards. */
+    private void review() {
+        if (!reviewing) {
+            reviewing = true;
+            reviewStarted = ticker.nanos();
+            long version = map().version();
+            CacheThreads.logFailure(
+                    states().whenComplete((_, _) -> reviewing = false).thenAccept(states -> {
+                        if (map().version() == version) {
+                            review(states);
+                        }
+                    }));
+        }
+    }
+
+    private void review(List<State> states) {
+        health = states.stream()
+                .flatMap(state -> state.problem.stream())
                 .max(Comparator.comparing(CacheCluster.Health::state))
-                .orElseGet(() -> assess(all));
+                .orElseGet(() -> assess(states));
+        if (!health.equals(CacheCluster.Health.READY)) {
+            timer.activate();
+        }
+        if (term > 0) {
+            decide(new Report(place, states.stream().map(State::holding).toList()));
+        }
     }
 
     CacheCluster.Health health() {
@@ -264,7 +321,7 @@ final class ShardController {
 
     long movableShards(NodeId node) {
         Set<NodeId> staying = cluster.nodes(member -> !member.draining());
-        return applied.stream()
+        return Stream.of(map())
                 .filter(map -> staying.stream().map(NodeId::name).anyMatch(map.places()::containsKey))
                 .flatMapToInt(map -> IntStream.range(0, shards.size())
                         .filter(i -> map.shards().get(i).isOn(node.name())
@@ -272,11 +329,11 @@ final class ShardController {
                 .count();
     }
 
-    private CacheCluster.Health assess(List<ClusterMember> all) {
+    private CacheCluster.Health assess(List<State> states) {
         if (!map().places().containsKey(links.self().name())) {
             return new CacheCluster.Health(ComponentStatus.State.STARTING, "joining the other nodes");
         }
-        List<String> down = all.stream()
+        List<String> down = members.stream()
                 .filter(member -> !member.isAlive()
                         && (region.isEmpty() || member.site().region().equals(region)))
                 .map(member -> member.node().name())
@@ -294,7 +351,7 @@ final class ShardController {
                 return new CacheCluster.Health(ComponentStatus.State.DEGRADED, "a replica is missing");
             }
         }
-        return shards.stream().allMatch(ShardRole::isInSync)
+        return states.stream().allMatch(State::inSync)
                 ? CacheCluster.Health.READY
                 : new CacheCluster.Health(ComponentStatus.State.SYNCING, "copying keys");
     }
@@ -304,43 +361,49 @@ final class ShardController {
     }
 
     private void lead(long newTerm) {
-        if (newTerm != term) {
+        boolean elected = newTerm != term;
+        if (elected) {
             term = newTerm;
             leadsSince = ticker.nanos();
             received.clear();
-            polls = 0;
+            timer.activate();
         }
-        if (polls++ % POLLS_BETWEEN == 0) {
+        if (elected || ticker.since(lastRequests).compareTo(PollTimer.IDLE_INTERVAL) >= 0) {
+            lastRequests = ticker.nanos();
             others().forEach(this::request);
         }
-        decide();
     }
 
     private Set<NodeId> others() {
-        return members.stream().filter(node -> !node.equals(links.self())).collect(Collectors.toSet());
+        return members.stream()
+                .map(ClusterMember::node)
+                .filter(node -> !node.equals(links.self()))
+                .collect(Collectors.toSet());
     }
 
     private void request(NodeId node) {
         if (requested.add(node)) {
 
             links.call(node, persistent ? PERSISTENT : SERVICE, withRegions(writeShared()), TIMEOUT)
-                    .whenComplete((response, failure) -> loop.execute(() -> {
+                    .whenComplete((response, failure) -> threads.control().execute(() -> {
                         requested.remove(node);
                         if (failure == null && term > 0) {
                             receive(node, new ByteReader(response));
-                            decide();
+                            review();
+                        } else if (failure != null) {
+                            timer.activate();
                         }
                     }));
         }
     }
 
-    private void decide() {
+    private void decide(Report own) {
         Set<String> regions = new TreeSet<>(maps.keySet());
         received.values().stream().filter(each -> each.report.isPresent()).forEach(each -> regions.add(each.region));
-        regions.forEach(this::decide);
+        regions.forEach(of -> decide(of, own));
     }
 
-    private void decide(String of) {
+    private void decide(String of, Report own) {
         ShardMap map = map(of);
         Set<NodeId> ended = cluster.nodes(member -> member.liveness() == ClusterMember.Liveness.STOPPED);
         Map<String, Report> alive = new HashMap<>();
@@ -361,7 +424,7 @@ final class ShardController {
             return;
         }
         if (ready.getAsBoolean() && of.equals(region)) {
-            alive.put(links.self().name(), report());
+            alive.put(links.self().name(), own);
         }
         if (alive.isEmpty()) {
             unreached.put(of, ticker.nanos());
@@ -398,15 +461,11 @@ final class ShardController {
 
     // This node's report to the leader.
 
-    private Report report() {
-        return new Report(place, shards.stream().map(ShardRole::holding).toList());
-    }
-
-    private byte[] describe() {
+    private byte[] describe(List<State> states) {
         ByteWriter out = writeShared();
         out.bool(ready.getAsBoolean()).text(place).varint(shards.size());
-        for (ShardRole shard : shards) {
-            Holding has = shard.holding();
+        for (State state : states) {
+            Holding has = state.holding;
             out.bool(has.whole()).varint(has.term()).varint(has.number()).bool(has.released());
             if (persistent) {
                 out.varint(has.epoch()).bool(has.behind());

@@ -7,11 +7,11 @@ import meridian.base.NodeId;
 import meridian.cache.engine.Cache;
 import meridian.cluster.ClusterMember;
 
-/** This node's part in one shard: primary, replica, or none. Used by the cache's thread. */
+/** This node's part in one shard: primary, replica, or none. Used by the shard's thread. */
 sealed interface ShardRole permits LocalShard, PersistentRole {
     Cache cache();
 
-    /** Its primary; empty during a handover. */
+    /** Its primary; empty during a handover. For any thread. */
     Optional<NodeId> primary();
 
     boolean isOwn();
@@ -24,7 +24,10 @@ sealed interface ShardRole permits LocalShard, PersistentRole {
      */
     void poll(ShardMap.Shard next, boolean connected, Map<String, NodeId> elsewhere);
 
-    /** Called ten times a second. */
+    /** Whether it has periodic work even without clients. */
+    boolean needsFrequentPolls();
+
+    /** Called ten times a second, if it {@link #needsFrequentPolls}. */
     default void tick(List<ClusterMember> members, int replicas) {}
 
     /** Whether this node, as primary or replica, has nothing left to copy. */

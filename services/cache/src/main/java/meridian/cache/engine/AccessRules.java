@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.access.Caller;
 
-/** Authentication and authorization. Called by the cache's thread, so it must not block. */
+/** Authentication and authorization. Called by the shard's thread, so it must not block. */
 public interface AccessRules {
     /** Allows everything. */
     AccessRules NONE = new AccessRules() {
@@ -35,7 +35,7 @@ public interface AccessRules {
     /** @param local whether the client is on the same machine */
     boolean isUnauthenticated(Caller caller, boolean local);
 
-    /** @param result gets the caller, or nothing if the login failed; called on the cache's thread, now or later */
+    /** @param result gets the caller, or nothing if the login failed; called on the shard's thread, now or later */
     void login(Client client, String user, String secret, Consumer<Optional<Caller>> result);
 
     /** Returns true once after each change that can affect connected clients. */

@@ -624,6 +624,10 @@ public final class Cache {
         UndoLog.onCommit(() -> journal.changed(database, now, command, args));
     }
 
+    public boolean hasExpiringKeys() {
+        return databases.stream().anyMatch(database -> database.keys().ending() > 0);
+    }
+
     /** Active expiry: removes some expired keys. Called several times a second. */
     public void expireSome() {
         tick();

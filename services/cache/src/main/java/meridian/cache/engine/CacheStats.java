@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Counters since the start. Written by the cache's thread; other threads may read slightly stale values. */
+/** Counters since the start. Written by the shard's thread; other threads may read slightly stale values. */
 public final class CacheStats {
     long commands;
     long connections;
@@ -46,7 +46,7 @@ public final class CacheStats {
         return byCommand.computeIfAbsent(command, _ -> new OfCommand());
     }
 
-    /** By name. Only for the cache's thread. */
+    /** By name. Only for the shard's thread. */
     public SortedMap<String, OfCommand> byCommand() {
         SortedMap<String, OfCommand> sorted = new TreeMap<>();
         byCommand.forEach((command, counts) -> sorted.put(command.name(), counts));

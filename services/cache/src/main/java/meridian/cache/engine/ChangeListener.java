@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Observes clients' changes, key by key. Called by the cache's thread. */
+/** Observes clients' changes, key by key. Called by the shard's thread. */
 public interface ChangeListener {
     ChangeListener NONE = new ChangeListener() {};
 

@@ -66,7 +66,7 @@ public final class Client {
         /** Resumes the commands received while the client was blocked. */
         void resume();
 
-        /** Does something later on the cache's thread. */
+        /** Does something later on the shard's thread. */
         Future<?> later(long millis, Runnable task);
 
         /** After pending output. */

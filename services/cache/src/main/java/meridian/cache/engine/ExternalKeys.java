@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Keys that are stored elsewhere, and whose commands run there. Called by the cache's thread. */
+/** Keys that are stored elsewhere, and whose commands run there. Called by the shard's thread. */
 public interface ExternalKeys {
     ExternalKeys NONE = new ExternalKeys() {
         @Override

@@ -2,7 +2,7 @@ package meridian.cache.engine;
 
 import java.util.function.IntConsumer;
 
-/** The replication feed: receives changes for the replicas. Called by the cache's thread. */
+/** The replication feed: receives changes for the replicas. Called by the shard's thread. */
 public interface ReplicationFeed {
     /** For a cache without replicas. */
     ReplicationFeed NONE = new ReplicationFeed() {

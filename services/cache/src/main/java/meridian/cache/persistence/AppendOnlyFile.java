@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A shard's file: a snapshot, followed by batches. A rewrite or full sync writes a draft, which replaces the file once
- * it is complete. The cache's thread queues the work for another thread, where concurrent requests share an fsync.
+ * it is complete. The shard's thread queues the work for another thread, where concurrent requests share an fsync.
  */
 final class AppendOnlyFile {
     private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFile.class);
@@ -133,12 +133,12 @@ final class AppendOnlyFile {
         });
     }
 
-    /** @param then runs on the cache's thread */
+    /** @param then runs on the shard's thread */
     void afterWrite(Runnable then) {
         submit(0, () -> host.execute(then));
     }
 
-    /** @param then runs on the cache's thread */
+    /** @param then runs on the shard's thread */
     void sync(Runnable then) {
         submit(0, () -> awaitingSync.add(then));
     }

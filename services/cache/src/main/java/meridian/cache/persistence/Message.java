@@ -43,7 +43,7 @@ record Message(Kind kind, long epoch, long sequence, boolean serving, Bytes body
         return new Message(Kind.valueOf(in.text()), in.varint(), in.varint(), in.bool(), in.bytes());
     }
 
-    /** @param then runs on the cache's thread, also after a failure */
+    /** @param then runs on the shard's thread, also after a failure */
     void send(ShardHost host, String node, Consumer<Response> then) {
         host.call(node, encode())
                 .whenComplete((bytes, failure) ->

@@ -40,7 +40,7 @@ public final class PersistentCache implements AutoCloseable {
 
     private final NodeContext node;
     private final Path folder;
-    private final EventLoop loop;
+    private final IntFunction<EventLoop> loops;
     private final DiskAlarm diskAlarm;
     private final PendingRestore restore;
     private final List<PersistentShard> shards = new ArrayList<>();
@@ -49,10 +49,15 @@ public final class PersistentCache implements AutoCloseable {
 
     /** Loads the files. */
     public PersistentCache(
-            NodeContext node, Path folder, EventLoop loop, List<Cache> caches, Persistence.Mode mode, long rewriteMin) {
+            NodeContext node,
+            Path folder,
+            IntFunction<EventLoop> loops,
+            List<Cache> caches,
+            Persistence.Mode mode,
+            long rewriteMin) {
         this.node = node;
         this.folder = folder;
-        this.loop = loop;
+        this.loops = loops;
         this.diskAlarm = node.diskAlarm();
         this.restore = node.use(PendingRestore.class);
         Disk disk = node.ports().disk();
@@ -62,7 +67,7 @@ public final class PersistentCache implements AutoCloseable {
         ShardCopy.Limits limits = new ShardCopy.Limits(rewriteMin, BACKLOG_BYTES / caches.size());
         for (Cache cache : caches) {
             String name = "shard-" + shards.size() + "-of-" + caches.size();
-            Host host = new Host(name);
+            Host host = new Host(name, loops.apply(shards.size()));
             PersistentShard shard =
                     new PersistentShard(mode, new ShardCopy(cache, file(name + SUFFIX), host, limits), host);
             shards.add(shard);
@@ -70,7 +75,7 @@ public final class PersistentCache implements AutoCloseable {
                     .serve(
                             host.service,
                             (from, message) -> CompletableFuture.supplyAsync(
-                                            () -> shard.receive(from.name(), message), loop)
+                                            () -> shard.receive(from.name(), message), host.loop)
                                     .thenCompose(response -> response));
         }
     }
@@ -97,7 +102,7 @@ public final class PersistentCache implements AutoCloseable {
 
     /** @param primaries by shard; for any thread */
     public BackupSource backupSource(IntFunction<Optional<NodeId>> primaries) {
-        ShardTransfer transfer = new ShardTransfer(node, loop, shards, primaries);
+        ShardTransfer transfer = new ShardTransfer(node, loops, shards, primaries);
         Randomness randomness = node.ports().randomness();
         return new CacheBackup(
                 transfer,
@@ -114,7 +119,7 @@ public final class PersistentCache implements AutoCloseable {
         return diskAlarm.reserve().half().available() > bytes;
     }
 
-    /** Called after the cache's thread has stopped. */
+    /** Called after the shard's thread has stopped. */
     @Override
     public void close() {
         shards.forEach(PersistentShard::close);
@@ -124,8 +129,10 @@ public final class PersistentCache implements AutoCloseable {
     private final class Host implements ShardHost {
         private final Service service;
         private final JsonRow<Quorum> row;
+        private final EventLoop loop;
 
-        Host(String shard) {
+        Host(String shard, EventLoop loop) {
+            this.loop = loop;
             service = Service.named("cache-log-" + shard, Service.Lane.BULK);
             row = new JsonRow<>(node.state(), "quorum/" + shard, Quorum.class);
         }
@@ -145,7 +152,7 @@ public final class PersistentCache implements AutoCloseable {
             try {
                 loop.execute(task);
             } catch (RejectedExecutionException e) {
-                LOG.trace("The cache's thread has stopped", e);
+                LOG.trace("The shard's thread has stopped", e);
             }
         }
 

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's role in a persistent shard: replica, candidate or primary. The shard map only nominates a candidate; safety
- * rests on the {@link Quorum} in the store. Used by the cache's thread.
+ * rests on the {@link Quorum} in the store. Used by the shard's thread.
  */
 public final class PersistentShard implements Persistence {
     static final int POLLS_PER_SECOND = 10;
@@ -321,7 +321,7 @@ public final class PersistentShard implements Persistence {
         return copy.info();
     }
 
-    /** Called after the cache's thread has stopped. */
+    /** Called after the shard's thread has stopped. */
     void close() {
         if (primary != null) {
             primary.close();

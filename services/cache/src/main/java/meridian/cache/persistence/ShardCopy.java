@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's data of a shard: in memory, in the file, and in the replication backlog. Used by the cache's thread. */
+/** This node's data of a shard: in memory, in the file, and in the replication backlog. Used by the shard's thread. */
 final class ShardCopy {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCopy.class);
 

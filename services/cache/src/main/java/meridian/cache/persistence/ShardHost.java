@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 import java.util.function.UnaryOperator;
 import meridian.base.Randomness;
 
-/** What a persistent shard needs from its node. {@link #execute} runs a task on the cache's thread. */
+/** What a persistent shard needs from its node. {@link #execute} runs a task on the shard's thread. */
 interface ShardHost extends Executor {
     String self();
 

@@ -4,11 +4,11 @@ import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -35,12 +35,12 @@ final class ShardTransfer {
     private static final int PART_BYTES = 1 << 20;
     private static final byte[] EMPTY = {};
 
-    private final EventLoop loop;
+    private final IntFunction<EventLoop> loops;
     private final List<PersistentShard> shards;
     private final IntFunction<Optional<NodeId>> primaries;
     private final NodeContext node;
     private final Rpc<byte[], byte[]> rpc;
-    private final Map<Long, Transfer> transfers = new HashMap<>();
+    private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
 
     /** The names are sent. */
     private enum Step {
@@ -52,15 +52,20 @@ final class ShardTransfer {
     }
 
     ShardTransfer(
-            NodeContext node, EventLoop loop, List<PersistentShard> shards, IntFunction<Optional<NodeId>> primaries) {
+            NodeContext node,
+            IntFunction<EventLoop> loops,
+            List<PersistentShard> shards,
+            IntFunction<Optional<NodeId>> primaries) {
         this.node = node;
-        this.loop = loop;
+        this.loops = loops;
         this.shards = shards;
         this.primaries = primaries;
         this.rpc = node.cluster()
                 .rpc(
                         new Rpc.Spec<>(Service.named("cache-transfer", Service.Lane.BULK), RAW, RAW),
-                        request -> CompletableFuture.supplyAsync(() -> handle(new ByteReader(request)), loop)
+                        request -> CompletableFuture.supplyAsync(
+                                        () -> handle(new ByteReader(request)),
+                                        loops.apply(new ByteReader(request).number()))
                                 .thenCompose(response -> response)
                                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                 .join());
@@ -177,7 +182,7 @@ final class ShardTransfer {
 
         void renew() {
             expiry.cancel(false);
-            expiry = loop.schedule(this::close, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            expiry = loops.apply(cache.topology().shard()).schedule(this::close, TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         }
 
         void read(ByteWriter out) {

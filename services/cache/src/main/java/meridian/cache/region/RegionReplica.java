@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One region's replica of a shard, while this node is its primary: keeps CRDT states and visible values in sync. Used
- * by the cache's thread.
+ * by the shard's thread.
  */
 final class RegionReplica implements ChangeListener {
     private static final Set<String> DELETIONS = Set.of("del", "unlink", "getdel");

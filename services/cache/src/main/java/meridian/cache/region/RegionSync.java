@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges deltas with the same shard's primaries in other regions. Deltas are relayed, so any connected topology
- * converges. Used by the cache's thread.
+ * converges. Used by the shard's thread.
  */
 public final class RegionSync {
     /** A message begins with the number of its shard. */

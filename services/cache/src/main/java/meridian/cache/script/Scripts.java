@@ -60,6 +60,9 @@ final class Scripts {
             "type",
             "math");
 
+    /** For the random number generator, so that a script on another thread does not change a seeded sequence. */
+    private static final ThreadLocal<LuaValue> MATH = ThreadLocal.withInitial(() -> luaj().get("math"));
+
     private static final LuaTable LIBRARIES = libraries();
 
     private final SequencedMap<String, Compiled> known = new LinkedHashMap<>();
@@ -71,14 +74,21 @@ final class Scripts {
 
     private record Compiled(Prototype code, boolean readOnly, int sourceBytes) {}
 
-    private static LuaTable libraries() {
+    private static Globals luaj() {
         Globals luaj = new Globals();
         luaj.load(new BaseLib());
         luaj.load(new PackageLib());
         luaj.load(new JseMathLib());
+        return luaj;
+    }
+
+    private static LuaTable libraries() {
+        Globals luaj = luaj();
         LuaTable all = new LuaTable();
         FROM_LUAJ.forEach(name -> all.set(name, luaj.get(name)));
         new Library(all.get("math"))
+                .define("random", arguments -> MATH.get().get("random").invoke(arguments))
+                .define("randomseed", arguments -> MATH.get().get("randomseed").invoke(arguments))
                 .define("log10", arguments -> LuaValue.valueOf(Math.log10(arguments.checkdouble(1))))
                 .define("mod", all.get("math").get("fmod")::invoke);
         BaseLibrary.install(all);

@@ -42,8 +42,10 @@ class ForwardingProxyTest {
             new SeededRandomness(1));
     private final CacheCluster.Around around =
             new CacheCluster.Around(cache.commands(), AccessRules.NONE, 1 << 20, new ClientMemory(64 << 20));
-    private final ForwardingProxy there = new ForwardingProxy(links.of(OWNER), loop, List.of(cache), around);
-    private final ForwardingProxy here = new ForwardingProxy(links.of(OTHER), loop, List.of(cache), around);
+    private final ForwardingProxy there =
+            new ForwardingProxy(links.of(OWNER), new CacheThreads(List.of(loop)), List.of(cache), around);
+    private final ForwardingProxy here =
+            new ForwardingProxy(links.of(OTHER), new CacheThreads(List.of(loop)), List.of(cache), around);
     private final Reader client = new Reader();
 
     /** Reads everything, and sends only while reading is enabled. */

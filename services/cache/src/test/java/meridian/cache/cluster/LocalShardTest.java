@@ -52,8 +52,13 @@ class LocalShardTest {
                 Regions.GLOBAL,
                 List.of(),
                 Duration.ofMinutes(1));
-        LocalShard shard =
-                new LocalShard(0, cache, layout, links, loop, new ForwardingProxy(links, loop, List.of(cache), around));
+        LocalShard shard = new LocalShard(
+                0,
+                cache,
+                layout,
+                links,
+                loop,
+                new ForwardingProxy(links, new CacheThreads(List.of(loop)), List.of(cache), around));
 
         shard.poll(new ShardMap.Shard("n1", 5, "", List.of()), true, Map.of());
         assertThat(shard.isWorthSaving()).isFalse();

@@ -62,7 +62,7 @@ class ReplicationSenderTest {
 
     @Test
     void a_replica_converges() throws Exception {
-        ReplicationReceiver.serve(links.of(COPY), loop, List.of(follower));
+        ReplicationReceiver.serve(links.of(COPY), new CacheThreads(List.of(loop)), List.of(follower));
         primary.write(replicas);
         RandomCommands commands = new RandomCommands(new SeededRandomness(11));
         Client client = primary.connect(new DiscardingOutlet());
@@ -101,8 +101,8 @@ class ReplicationSenderTest {
     void a_late_replica_is_as_current_as_one_that_had_more_messages() throws Exception {
         NodeId other = new NodeId("n3");
         ReplicationReceiver late = new ReplicationReceiver(cache(3));
-        ReplicationReceiver.serve(links.of(COPY), loop, List.of(follower));
-        ReplicationReceiver.serve(links.of(other), loop, List.of(late));
+        ReplicationReceiver.serve(links.of(COPY), new CacheThreads(List.of(loop)), List.of(follower));
+        ReplicationReceiver.serve(links.of(other), new CacheThreads(List.of(loop)), List.of(late));
         primary.write(replicas);
         Client client = primary.connect(new DiscardingOutlet());
         for (int i = 0; i < 20; i++) {
@@ -118,7 +118,7 @@ class ReplicationSenderTest {
 
     @Test
     void writes_are_batched_and_applied_once() throws Exception {
-        ReplicationReceiver.serve(links.of(COPY), loop, List.of(follower));
+        ReplicationReceiver.serve(links.of(COPY), new CacheThreads(List.of(loop)), List.of(follower));
         primary.write(replicas);
         Client client = primary.connect(new DiscardingOutlet());
         Runnable many = () -> {
@@ -144,7 +144,7 @@ class ReplicationSenderTest {
 
     @Test
     void messages_of_an_earlier_primary_are_refused() throws Exception {
-        ReplicationReceiver.serve(links.of(COPY), loop, List.of(follower));
+        ReplicationReceiver.serve(links.of(COPY), new CacheThreads(List.of(loop)), List.of(follower));
         primary.write(replicas);
         Client client = primary.connect(new DiscardingOutlet());
         loop.submit(() -> primary.run(client, args("set", "a", "1"))).get();
@@ -158,7 +158,7 @@ class ReplicationSenderTest {
 
     @Test
     void a_restarted_replica_is_resynced_without_further_writes() throws Exception {
-        ReplicationReceiver.serve(links.of(COPY), loop, List.of(follower));
+        ReplicationReceiver.serve(links.of(COPY), new CacheThreads(List.of(loop)), List.of(follower));
         primary.write(replicas);
         Client client = primary.connect(new DiscardingOutlet());
         loop.submit(() -> primary.run(client, args("set", "a", "1"))).get();

@@ -1,0 +1,202 @@
+package meridian.cache.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.EventLoop;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Connects a client to a shard on another thread. This class runs on the client's thread, {@link ShardSide} on the shard's. */
+final class ThreadBridge implements ClientHandler {
+    private final Session.Line client;
+    private final Executor clientThread;
+    private final Executor shardThread;
+    private final Pipe requests;
+    private final Pipe replies;
+    private final ShardSide shard;
+    private boolean ended;
+
+    /** @param open is called on the shard's thread; empty if the shard has lost its primary meanwhile */
+    ThreadBridge(
+            Session.Line client,
+            EventLoop clientLoop,
+            EventLoop shardLoop,
+            ClientMemory memory,
+            Function<Session.Line, Optional<ClientHandler>> open) {
+        this.client = client;
+        this.clientThread = CacheThreads.direct(clientLoop);
+        this.shardThread = CacheThreads.direct(shardLoop);
+        this.shard = new ShardSide(shardLoop, client.address(), client.isLocal());
+        this.requests = new Pipe(clientThread, shardThread, memory.open(this::end, client));
+        this.replies = new Pipe(shardThread, clientThread, memory.open(shard::close, shard));
+        shardThread.execute(() -> open.apply(shard).ifPresentOrElse(opened -> shard.handler = opened, shard::close));
+    }
+
+    @Override
+    public void receive(ByteBuf data) {
+        requests.send(data, shard::receive);
+        updateReading();
+    }
+
+    private void updateReading() {
+        if (!ended) {
+            client.listen(requests.hasCapacity());
+        }
+    }
+
+    private void deliver(ByteBuf data) {
+        if (!ended) {
+            client.send(data);
+            run();
+        }
+    }
+
+    @Override
+    public void run() {
+        if (client.isReady()) {
+            replies.acknowledge(shard::run);
+        }
+    }
+
+    @Override
+    public void end() {
+        if (!ended) {
+            ended = true;
+            requests.account.close();
+            shardThread.execute(shard::close);
+        }
+    }
+
+    /** One direction, with flow control. Unacknowledged data is on the heap, and counts as client memory. */
+    private static final class Pipe {
+        private static final int WINDOW = 256 << 10;
+        private static final int MESSAGE_OVERHEAD = 128;
+
+        private final Executor sender;
+        private final Executor receiver;
+        private final ClientMemory.Account account;
+
+        /** Used by the sender. */
+        private long unacknowledged;
+
+        /** Since the last acknowledgement. Used by the receiver. */
+        private long received;
+
+        Pipe(Executor sender, Executor receiver, ClientMemory.Account account) {
+            this.sender = sender;
+            this.receiver = receiver;
+            this.account = account;
+        }
+
+        void send(ByteBuf data, Consumer<ByteBuf> to) {
+            byte[] bytes = ByteBufUtil.getBytes(data);
+            data.release();
+            long size = (long) bytes.length + MESSAGE_OVERHEAD;
+            receiver.execute(() -> {
+                received += size;
+                to.accept(Unpooled.wrappedBuffer(bytes));
+            });
+            add(size);
+        }
+
+        boolean hasCapacity() {
+            return unacknowledged < WINDOW;
+        }
+
+        /** @param resume runs on the sender's thread */
+        void acknowledge(Runnable resume) {
+            long size = received;
+            if (size >= WINDOW / 2) {
+                received = 0;
+                sender.execute(() -> {
+                    add(-size);
+                    resume.run();
+                });
+            }
+        }
+
+        private void add(long size) {
+            unacknowledged += size;
+            // Within the window it has usually been processed already.
+            account.update(hasCapacity() ? 0 : unacknowledged);
+        }
+    }
+
+    private final class ShardSide implements Session.Line {
+        private final EventLoop loop;
+        private final String address;
+        private final boolean local;
+        private @Nullable ClientHandler handler;
+        private boolean closed;
+
+        ShardSide(EventLoop loop, String address, boolean local) {
+            this.loop = loop;
+            this.address = address;
+            this.local = local;
+        }
+
+        void receive(ByteBuf data) {
+            if (handler != null && !closed) {
+                handler.receive(data);
+                run();
+            }
+        }
+
+        void run() {
+            if (handler != null && !closed) {
+                handler.run();
+            }
+        }
+
+        @Override
+        public void send(ByteBuf data) {
+            replies.send(data, ThreadBridge.this::deliver);
+        }
+
+        @Override
+        public boolean isReady() {
+            return replies.hasCapacity();
+        }
+
+        @Override
+        public void listen(boolean on) {
+            if (on) {
+                requests.acknowledge(ThreadBridge.this::updateReading);
+            }
+        }
+
+        /** Ends the session at once, so that no queued command runs on a former primary. */
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                replies.account.close();
+                if (handler != null) {
+                    handler.end();
+                }
+                clientThread.execute(client::close);
+            }
+        }
+
+        @Override
+        public String address() {
+            return address;
+        }
+
+        @Override
+        public boolean isLocal() {
+            return local;
+        }
+
+        @Override
+        public Future<?> later(long millis, Runnable task) {
+            return loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+}
