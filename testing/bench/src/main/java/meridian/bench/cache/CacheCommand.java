@@ -21,8 +21,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench cache}: the cache of one node next to Redis. */
-@Command(name = "cache", description = "Runs the cache of one node and redis-server in turn.")
+/** {@code bench cache}: the cache of one node next to Valkey. */
+@Command(name = "cache", description = "Runs the cache of one node and valkey-server in turn.")
 public final class CacheCommand implements Callable<Integer> {
     /** Where the launcher puts the cache's port. */
     private static final int BEHIND_CLIENTS = 7;
@@ -41,25 +41,31 @@ public final class CacheCommand implements Callable<Integer> {
             description = "Measures writes with an append-only file that is fsynced every second.")
     private boolean everysec;
 
+    @Option(names = "--shards", description = "The number of shards of the one node (default: 1).")
+    private int shards = 1;
+
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     @Override
     public Integer call() {
         Path home = EtcdCommand.home();
-        if (Stream.of(large, replicas, everysec).filter(chosen -> chosen).count() > 1) {
-            throw new BenchFailure("--large, --replicas and --everysec are separate benchmarks: choose one.");
+        if (Stream.of(large, replicas, everysec, shards != 1)
+                        .filter(chosen -> chosen)
+                        .count()
+                > 1) {
+            throw new BenchFailure("--large, --replicas, --everysec and --shards are separate benchmarks: choose one.");
         } else if (large) {
             run(
                     "cache-large",
                     Kind.LARGE,
-                    redis(Kind.LARGE),
+                    valkey(Kind.LARGE),
                     work -> new MeridianSystem(home, work, 1, "cache: {memory: 5GiB}\n", "--heap=7g"));
         } else if (everysec) {
             run(
                     "cache-everysec",
                     Kind.EVERYSEC,
-                    redis(Kind.EVERYSEC),
+                    valkey(Kind.EVERYSEC),
                     work -> new MeridianSystem(home, work, 1, "cache: {persistence: everysec}\n"));
         } else if (replicas) {
             Peer alone = new Peer(
@@ -68,17 +74,21 @@ public final class CacheCommand implements Callable<Integer> {
                     suite(BEHIND_CLIENTS, Kind.ALONE));
             run("cache-replicas", Kind.REPLICATED, alone, work -> new MeridianSystem(home, work, 3, ""));
         } else {
-            run("cache", Kind.SMALL, redis(Kind.SMALL), work -> new MeridianSystem(home, work, 1, ""));
+            run(
+                    shards == 1 ? "cache" : "cache-shards",
+                    Kind.SMALL,
+                    valkey(Kind.SMALL),
+                    work -> new MeridianSystem(home, work, 1, "cache: {shards: " + shards + "}\n"));
         }
         return 0;
     }
 
-    private static Peer redis(Kind kind) {
-        return new Peer(RedisSystem.NAME, () -> RedisSystem.installed(kind == Kind.EVERYSEC), suite(0, kind));
+    private Peer valkey(Kind kind) {
+        return new Peer(ValkeySystem.NAME, () -> ValkeySystem.installed(kind == Kind.EVERYSEC), suite(0, kind));
     }
 
-    private static CacheSuite suite(int offset, Kind kind) {
-        return new CacheSuite(new RedisProtocol(offset, Machine.ticker()), kind);
+    private CacheSuite suite(int offset, Kind kind) {
+        return new CacheSuite(new RedisProtocol(offset, Machine.ticker()), kind, shards);
     }
 
     private void run(String name, Kind kind, Peer peer, Function<Path, SystemUnderTest> meridian) {

@@ -23,13 +23,13 @@ import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
 /** The cache measurements. */
-record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
-    private static final Goal AS_CHEAP = new Goal.RatioAtMost(1.1);
+record CacheSuite(RedisProtocol redis, Kind kind, int shards) implements Suite {
+    private static final Goal FASTER = new Goal.RatioAtLeast(1.2);
     private static final Goal AS_FAST = new Goal.RatioAtLeast(1);
     private static final Goal NEARLY_AS_FAST = new Goal.RatioAtLeast(0.9);
 
-    /** A third more for each of two. */
-    private static final Goal CHEAP_REPLICAS = new Goal.RatioAtMost(1.67);
+    /** Each of two replicas adds 0.35. */
+    private static final Goal CHEAP_REPLICAS = new Goal.RatioAtMost(1.7);
 
     private static final Goal NO_PAUSES = new Goal.ValueAtMost(2);
     private static final int TOGETHER = 16;
@@ -39,11 +39,11 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     private static final int RATE = 40_000;
 
     enum Kind {
-        /** One node next to Redis. */
+        /** One node next to Valkey. */
         SMALL,
         /** The same with 4 GiB of entries. */
         LARGE,
-        /** One node next to Redis, both with an append-only file. */
+        /** One node next to Valkey, both with an append-only file. */
         EVERYSEC,
         /** Three nodes. */
         REPLICATED,
@@ -65,27 +65,35 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
         return switch (kind) {
             case SMALL ->
                 List.of(
-                        load(new Measure("get", CPU_MICROS, AS_CHEAP), false, 1, 0),
-                        load(new Measure("set", CPU_MICROS, AS_CHEAP), true, 1, 0),
-                        load(new Measure("get-16", OPERATIONS_PER_SECOND, AS_FAST), false, TOGETHER, 0),
-                        load(new Measure("set-16", OPERATIONS_PER_SECOND, AS_FAST), true, TOGETHER, 0));
+                        throughput("get", AS_FAST, Request.GET, 1),
+                        throughput("set", AS_FAST, Request.SET, 1),
+                        throughput("get-16", FASTER, Request.GET, TOGETHER),
+                        throughput("set-16", FASTER, Request.SET, TOGETHER),
+                        throughput("zadd-16", AS_FAST, Request.ZADD, TOGETHER),
+                        throughput("eval-16", AS_FAST, Request.EVAL, TOGETHER));
             case EVERYSEC ->
                 List.of(
-                        load(new Measure("set", OPERATIONS_PER_SECOND, NEARLY_AS_FAST), true, 1, 0),
-                        load(new Measure("set-16", OPERATIONS_PER_SECOND, NEARLY_AS_FAST), true, TOGETHER, 0));
+                        throughput("set", NEARLY_AS_FAST, Request.SET, 1),
+                        throughput("set-16", NEARLY_AS_FAST, Request.SET, TOGETHER));
             case LARGE ->
                 List.of(
-                        load(new Measure("get", TAIL_MILLIS, NO_PAUSES), false, 1, RATE),
-                        load(new Measure("set", TAIL_MILLIS, NO_PAUSES), true, 1, RATE));
+                        load(new Measure("get", TAIL_MILLIS, NO_PAUSES), Request.GET, 1, RATE),
+                        load(new Measure("set", TAIL_MILLIS, NO_PAUSES), Request.SET, 1, RATE));
             case REPLICATED, ALONE ->
                 List.of(
-                        load(new Measure("set", CPU_MICROS, CHEAP_REPLICAS), true, 1, 0),
-                        load(new Measure("set-16", CPU_MICROS, CHEAP_REPLICAS), true, TOGETHER, 0));
+                        load(new Measure("set", CPU_MICROS, CHEAP_REPLICAS), Request.SET, 1, 0),
+                        load(new Measure("set-16", CPU_MICROS, CHEAP_REPLICAS), Request.SET, TOGETHER, 0));
         };
     }
 
-    private Workload load(Measure measure, boolean writes, int pipeline, int rate) {
-        return new CacheWorkload(measure, redis, keys(), writes, pipeline, rate);
+    /** Several shards have no goal, since their result depends on the number of processors. */
+    private Workload throughput(String name, Goal goal, Request request, int pipeline) {
+        return load(
+                new Measure(name, OPERATIONS_PER_SECOND, shards == 1 ? goal : new Goal.None()), request, pipeline, 0);
+    }
+
+    private Workload load(Measure measure, Request request, int pipeline, int rate) {
+        return new CacheWorkload(measure, redis, keys(), request, pipeline, rate);
     }
 
     @Override
@@ -104,7 +112,7 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
         try (Socket socket = RedisProtocol.connect(redis.cache(endpoints))) {
             OutputStream out = new BufferedOutputStream(socket.getOutputStream(), 1 << 18);
             for (int key = 1; key <= keys(); key++) {
-                out.write(CacheWorkload.command(true, key - 1));
+                out.write(Request.SET.encode(key - 1, 0));
                 if (key % FILLED_TOGETHER == 0) {
                     out.flush();
                     if (!Arrays.equals(socket.getInputStream().readNBytes(stored.length), stored)) {
@@ -127,17 +135,20 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     @Override
     public Map<String, String> facts() {
         return Map.of(
-                "keys", keys() + " with values of " + CacheWorkload.VALUE_BYTES + " bytes",
+                "keys",
+                keys() + " with values of " + Request.VALUE_BYTES + " bytes",
+                "shards",
+                Integer.toString(shards),
                 "clients",
-                        kind == Kind.LARGE
-                                ? "50, who send " + RATE + " commands a second together"
-                                : "50; with -16, each sends 16 commands together",
+                kind == Kind.LARGE
+                        ? "50, who send " + RATE + " commands a second together"
+                        : "50; with -16, each sends 16 commands together",
                 "copies",
-                        kind == Kind.REPLICATED
-                                ? "two, whose CPU time is included; clients connect to the primary; failover is measured from its kill to a read on another node"
-                                : "none: one node next to one redis-server"
-                                        + (kind == Kind.EVERYSEC
-                                                ? ", both with an fsync every second and rewrites from 64 MiB"
-                                                : " without persistence"));
+                kind == Kind.REPLICATED
+                        ? "two, whose CPU time is included; clients connect to the primary; failover is measured from its kill to a read on another node"
+                        : "none: one node next to one valkey-server"
+                                + (kind == Kind.EVERYSEC
+                                        ? ", both with an fsync every second and rewrites from 64 MiB"
+                                        : " without persistence"));
     }
 }

@@ -7,10 +7,10 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -28,30 +28,11 @@ import meridian.bench.report.Measure;
  * @param pipeline the commands per batch
  * @param rate requests per second, whose latency counts from their scheduled time; 0 for a closed loop
  */
-record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean writes, int pipeline, int rate)
+record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, Request request, int pipeline, int rate)
         implements Workload {
-    static final int VALUE_BYTES = 100;
+
     private static final int CLIENTS = 50;
     private static final int BUFFER = 64 << 10;
-    private static final String KEY = "$10\r\nk:00000000";
-    private static final byte[] GET = ("*2\r\n$3\r\nGET\r\n" + KEY + "\r\n").getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] SET = ("*3\r\n$3\r\nSET\r\n" + KEY + "\r\n$" + VALUE_BYTES + "\r\n"
-                    + "x".repeat(VALUE_BYTES) + "\r\n")
-            .getBytes(StandardCharsets.US_ASCII);
-    private static final int KEY_END = GET.length - 2;
-
-    static byte[] command(boolean writes, int key) {
-        byte[] command = (writes ? SET : GET).clone();
-        for (int left = key, at = KEY_END - 1; left > 0; left /= 10, at--) {
-            command[at] = (byte) ('0' + left % 10);
-        }
-        return command;
-    }
-
-    /** All replies have this length, since all keys exist. */
-    static int replyLength(boolean writes) {
-        return writes ? "+OK\r\n".length() : "$100\r\n\r\n".length() + VALUE_BYTES;
-    }
 
     @Override
     public Traffic begin(List<Address> endpoints, Ticker ticker) {
@@ -62,6 +43,7 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean 
         private final CacheWorkload workload;
         private final Address cache;
         private final Deque<Client> idle = new ArrayDeque<>();
+        private final SplittableRandom scores = new SplittableRandom(now());
         private long due;
 
         Load(Address cache, CacheWorkload workload, Ticker ticker) {
@@ -121,14 +103,14 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean 
         }
 
         private void send(Client client, long begin) throws IOException {
-            ByteBuffer request = ByteBuffer.allocate(workload.pipeline * (VALUE_BYTES + 64));
+            ByteBuffer request = ByteBuffer.allocate(workload.pipeline * workload.request.length());
             for (int i = 0; i < workload.pipeline; i++) {
                 // A large stride that eventually visits every key.
                 client.key = (client.key + 7919) % workload.keys;
-                request.put(command(workload.writes, client.key));
+                request.put(workload.request.encode(client.key, scores.nextInt(Integer.MAX_VALUE)));
             }
             request.flip();
-            client.missing = workload.pipeline * replyLength(workload.writes);
+            client.missing = workload.pipeline * workload.request.replyLength();
             client.sent = begin;
             while (request.hasRemaining()) {
                 client.channel.write(request);

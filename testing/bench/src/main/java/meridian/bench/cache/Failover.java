@@ -28,6 +28,6 @@ record Failover(RedisProtocol redis) implements Drill {
     }
 
     private static Optional<String> read(Address cache) {
-        return RedisProtocol.attempt(cache, CacheWorkload.command(false, 0), "$" + CacheWorkload.VALUE_BYTES);
+        return RedisProtocol.attempt(cache, Request.GET.encode(0, 0), "$" + Request.VALUE_BYTES);
     }
 }

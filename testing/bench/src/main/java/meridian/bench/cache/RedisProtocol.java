@@ -36,7 +36,7 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
     @Override
     public void awaitFirstWrite(RunningSystem running) {
         Address cache = cache(running.endpoints().getFirst());
-        FirstWrite.await(running, cache, () -> attempt(cache, CacheWorkload.command(true, 0), "+OK"), ticker);
+        FirstWrite.await(running, cache, () -> attempt(cache, Request.SET.encode(0, 0), "+OK"), ticker);
     }
 
     /** Returns what went wrong, if the reply does not begin with this line. */

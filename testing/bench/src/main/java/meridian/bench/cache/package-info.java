@@ -1,4 +1,4 @@
-/** The cache next to Redis. */
+/** The cache next to Valkey. */
 @NullMarked
 package meridian.bench.cache;
 

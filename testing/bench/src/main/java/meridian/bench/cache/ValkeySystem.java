@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Address;
+import meridian.bench.BenchFailure;
 import meridian.bench.Lines;
 import meridian.bench.Members;
 import meridian.bench.RunningSystem;
@@ -13,14 +14,18 @@ import meridian.bench.process.Binaries;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.process.FreePorts;
 
-/** One redis-server without snapshots; its append-only file, if any, is fsynced every second. */
-record RedisSystem(Path binary, boolean appendOnly) implements SystemUnderTest {
-    static final String NAME = "redis";
+/** One valkey-server without snapshots; its append-only file, if any, is fsynced every second. */
+record ValkeySystem(Path binary, boolean appendOnly) implements SystemUnderTest {
+    static final String NAME = "valkey";
 
     private static final Duration VERSION_WAIT_MAX = Duration.ofSeconds(10);
 
-    static RedisSystem installed(boolean appendOnly) {
-        return new RedisSystem(Binaries.installed("redis-server", "redis-server"), appendOnly);
+    static ValkeySystem installed(boolean appendOnly) {
+        return Binaries.find("valkey-server", Binaries.searchPath())
+                .map(binary -> new ValkeySystem(binary, appendOnly))
+                .orElseThrow(
+                        () -> new BenchFailure(
+                                "valkey-server is not on the PATH: install it, for example with `micromamba install -c conda-forge valkey-server`."));
     }
 
     @Override
@@ -36,7 +41,7 @@ record RedisSystem(Path binary, boolean appendOnly) implements SystemUnderTest {
     @Override
     public String version() {
         return Lines.behind(
-                        "Redis server v=",
+                        "Valkey server v=",
                         ChildProcess.output(List.of(binary.toString(), "--version"), VERSION_WAIT_MAX))
                 .map(rest -> rest.replaceAll(" .*", ""))
                 .orElse("unknown");
@@ -58,6 +63,6 @@ record RedisSystem(Path binary, boolean appendOnly) implements SystemUnderTest {
                 "--dir",
                 folder.toString());
         return Members.start(
-                List.of(listen), _ -> ChildProcess.start(command, _ -> true, Map.of(), folder.resolve("redis.log")));
+                List.of(listen), _ -> ChildProcess.start(command, _ -> true, Map.of(), folder.resolve("valkey.log")));
     }
 }
