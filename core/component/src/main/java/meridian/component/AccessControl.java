@@ -30,7 +30,10 @@ public final class AccessControl {
 
     /** Decides by the users and roles that this node has applied. Never blocks. */
     public Authorizer authorizer(Caller caller) {
-        return Authorizer.at(clock.unixMillis(), store.access(), caller);
+        // Only tokens expire, and the cache calls this for each command.
+        return caller instanceof Caller.Token
+                ? Authorizer.at(clock.unixMillis(), store.access(), caller)
+                : new Authorizer(store.access(), caller);
     }
 
     /** The users and roles that this node has applied. */

@@ -115,7 +115,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     @Override
     public void send(ByteBuf replies) {
         int bytes = replies.readableBytes();
-        channel.writeAndFlush(replies);
+        channel.writeAndFlush(replies, channel.voidPromise());
         if (!channel.isWritable() && channel.isActive()) {
             slow.fellBehind(channel, bytes);
         }

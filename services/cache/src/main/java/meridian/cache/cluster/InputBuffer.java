@@ -1,9 +1,10 @@
 package meridian.cache.cluster;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 
-/** Buffer for input that has not been parsed yet. */
+/** Buffer for input that has not been parsed yet. It is backed by an array, which is faster to parse and holds no direct memory. */
 final class InputBuffer {
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
@@ -14,7 +15,8 @@ final class InputBuffer {
     void add(ByteBuf more) {
         if (!bytes.isReadable()) {
             bytes.release();
-            bytes = more;
+            bytes = more.hasArray() ? more.retain() : Unpooled.wrappedBuffer(ByteBufUtil.getBytes(more));
+            more.release();
             return;
         }
         if (bytes.maxWritableBytes() < more.readableBytes() || bytes.refCnt() > 1 || bytes.isReadOnly()) {
@@ -30,14 +32,10 @@ final class InputBuffer {
         more.release();
     }
 
-    /** After parsing: releases unused space, and the node's shared direct memory. */
+    /** After parsing: releases the buffer if nothing is left. */
     void trim() {
         if (!bytes.isReadable()) {
             release();
-        } else if (bytes.isDirect()) {
-            ByteBuf rest = Unpooled.buffer(bytes.readableBytes()).writeBytes(bytes);
-            bytes.release();
-            bytes = rest;
         }
     }
 

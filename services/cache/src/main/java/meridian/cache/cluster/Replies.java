@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.cache.engine.Reply;
 
 /** Merges the replies of several shards. */
 final class Replies {
@@ -21,13 +22,16 @@ final class Replies {
 
         /** An error takes precedence. This method takes ownership of the replies. */
         default ByteBuf of(List<ByteBuf> replies) {
-            ByteBuf result = replies.stream()
-                    .filter(Replies::isError)
-                    .findFirst()
-                    .map(ByteBuf::retain)
-                    .orElseGet(() -> merge(replies));
-            replies.forEach(ByteBuf::release);
-            return result;
+            try {
+                for (ByteBuf reply : replies) {
+                    if (isError(reply)) {
+                        return reply.retain();
+                    }
+                }
+                return merge(replies);
+            } finally {
+                replies.forEach(ByteBuf::release);
+            }
         }
     }
 
@@ -142,10 +146,10 @@ final class Replies {
 
     /** Encodes a command as clients do. */
     static void write(ByteBuf out, byte[][] args) {
-        out.writeCharSequence("*" + args.length + "\r\n", StandardCharsets.US_ASCII);
+        Reply writer = new Reply(out, false);
+        writer.array(args.length);
         for (byte[] word : args) {
-            out.writeCharSequence("$" + word.length + "\r\n", StandardCharsets.US_ASCII);
-            out.writeBytes(word).writeBytes(END);
+            writer.bulk(word);
         }
     }
 }

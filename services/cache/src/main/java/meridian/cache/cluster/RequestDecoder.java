@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -16,6 +17,8 @@ final class RequestDecoder {
     private static final int WORDS_MAX = 1 << 20;
     private static final int WORDS_USUAL = 256;
     private static final int DIGITS_MAX = 10;
+    private static final int INCOMPLETE = Integer.MIN_VALUE;
+    private static final byte[][] NO_ARGS = {};
 
     /** A web page can make a browser send an HTTP request here, whose body would be run as inline commands. */
     private static final Set<String> HTTP = Set.of("post", "host:");
@@ -26,11 +29,13 @@ final class RequestDecoder {
     private static final int UNAUTHENTICATED_ARG_BYTES_MAX = 16 << 10;
 
     private final int bytesMax;
-    private List<byte[]> args = new ArrayList<>();
+    private byte[][] args = NO_ARGS;
+    private int count;
     private int missing;
     private int length = -1;
     private long bytes;
-    private long heldBytes;
+    /** The read position in the input's array. */
+    private int position;
 
     /** @param bytesMax of one command */
     RequestDecoder(int bytesMax) {
@@ -49,19 +54,32 @@ final class RequestDecoder {
     /**
      * The next command, if it is complete. An empty one is a no-op.
      *
+     * @param in backed by an array
      * @param unauthenticated whether the lower limits before authentication apply
      */
     byte @Nullable [][] next(ByteBuf in, boolean unauthenticated) throws Malformed {
-        if (missing == 0 && in.isReadable() && in.getByte(in.readerIndex()) != '*') {
+        if (!in.isReadable()) {
+            return null;
+        }
+        byte[] array = in.array();
+        int offset = in.arrayOffset();
+        position = offset + in.readerIndex();
+        if (missing == 0 && array[position] != '*') {
             return line(in);
         }
+        byte[][] command = multibulk(array, offset + in.writerIndex(), unauthenticated);
+        in.readerIndex(position - offset);
+        return command;
+    }
+
+    private byte @Nullable [][] multibulk(byte[] in, int end, boolean unauthenticated) throws Malformed {
         if (missing == 0) {
-            Integer size = number(in, "invalid multibulk length");
-            if (size == null) {
+            int size = number(in, end, "invalid multibulk length");
+            if (size == INCOMPLETE) {
                 return null;
             }
             if (size <= 0) {
-                return new byte[0][];
+                return NO_ARGS;
             }
             if (size > WORDS_MAX) {
                 throw new Malformed("invalid multibulk length");
@@ -70,22 +88,22 @@ final class RequestDecoder {
                 throw new Malformed("unauthenticated multibulk length");
             }
             missing = size;
-            bytes = 0;
+            // The announced size alone must not allocate much.
+            args = new byte[Math.min(size, WORDS_USUAL)][];
         }
         while (missing > 0) {
             if (length < 0) {
-                if (!in.isReadable()) {
+                if (position == end) {
                     return null;
                 }
-                if (in.getByte(in.readerIndex()) != '$') {
-                    throw new Malformed("expected '$', got '" + (char) in.getByte(in.readerIndex()) + "'");
+                if (in[position] != '$') {
+                    throw new Malformed("expected '$', got '" + (char) in[position] + "'");
                 }
-                Integer next = number(in, "invalid bulk length");
-                if (next == null) {
+                int next = number(in, end, "invalid bulk length");
+                if (next == INCOMPLETE) {
                     return null;
                 }
-                bytes += next;
-                if (next < 0 || bytes > bytesMax) {
+                if (next < 0 || bytes + next > bytesMax) {
                     throw new Malformed("invalid bulk length");
                 }
                 if (unauthenticated && next > UNAUTHENTICATED_ARG_BYTES_MAX) {
@@ -93,51 +111,49 @@ final class RequestDecoder {
                 }
                 length = next;
             }
-            if (in.readableBytes() < length + 2) {
+            if (end - position < length + 2) {
                 return null;
             }
-            byte[] word = new byte[length];
-            in.readBytes(word).skipBytes(2);
-            args.add(word);
-            heldBytes += length + Args.OVERHEAD;
+            if (count == args.length) {
+                args = Arrays.copyOf(args, count + Math.min(count, missing));
+            }
+            args[count++] = Arrays.copyOfRange(in, position, position + length);
+            position += length + 2;
+            bytes += length;
             missing--;
             length = -1;
         }
-        byte[][] whole = args.toArray(byte[][]::new);
-        heldBytes = 0;
-        if (whole.length > WORDS_USUAL) {
-            args = new ArrayList<>();
-        } else {
-            args.clear();
-        }
+        byte[][] whole = args;
+        release();
         return whole;
     }
 
     /** Of the incomplete command. */
     long heldBytes() {
-        return heldBytes;
+        return bytes + (long) count * Args.OVERHEAD;
     }
 
-    /** The client is gone, though its connection may linger. */
+    /** Forgets the current command. */
     void release() {
-        args = new ArrayList<>();
+        args = NO_ARGS;
+        count = 0;
+        bytes = 0;
     }
 
-    /** The number after a line's type prefix; null if the line is incomplete. */
-    private static @Nullable Integer number(ByteBuf in, String problem) throws Malformed {
-        int end = in.writerIndex();
-        int at = in.readerIndex() + 1;
-        boolean negative = at < end && in.getByte(at) == '-';
+    /** The number after a line's type prefix, or {@link #INCOMPLETE}. */
+    private int number(byte[] in, int end, String problem) throws Malformed {
+        int at = position + 1;
+        boolean negative = at < end && in[at] == '-';
         at += negative ? 1 : 0;
         int first = at;
         int value = 0;
         for (; at < end; at++) {
-            int digit = in.getByte(at) - '0';
+            int digit = in[at] - '0';
             if (digit == '\r' - '0' && at > first) {
                 if (at + 1 == end) {
-                    return null;
+                    return INCOMPLETE;
                 }
-                in.readerIndex(at + 2);
+                position = at + 2;
                 return negative ? -value : value;
             }
             if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX || value > Integer.MAX_VALUE / 10 - 1) {
@@ -145,7 +161,7 @@ final class RequestDecoder {
             }
             value = value * 10 + digit;
         }
-        return null;
+        return INCOMPLETE;
     }
 
     private static byte @Nullable [][] line(ByteBuf in) throws Malformed {

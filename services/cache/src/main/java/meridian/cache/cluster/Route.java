@@ -53,9 +53,12 @@ sealed interface Route {
             return OptionalInt.empty();
         }
         int slot = Slot.of(args[keys[0]]);
-        return Arrays.stream(keys).allMatch(key -> Slot.of(args[key]) == slot)
-                ? OptionalInt.of(slot)
-                : OptionalInt.empty();
+        for (int i = 1; i < keys.length; i++) {
+            if (Slot.of(args[keys[i]]) != slot) {
+                return OptionalInt.empty();
+            }
+        }
+        return OptionalInt.of(slot);
     }
 
     private static Route withoutKeys(Command command, byte[][] args, int shards, int turn) {

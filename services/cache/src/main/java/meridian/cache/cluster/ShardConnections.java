@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import meridian.access.Caller;
 import org.jspecify.annotations.Nullable;
 
@@ -36,10 +35,13 @@ final class ShardConnections {
     }
 
     List<ShardConnection> open() {
-        return connections.stream()
-                .filter(Objects::nonNull)
-                .map(Objects::requireNonNull)
-                .toList();
+        List<ShardConnection> open = new ArrayList<>();
+        for (ShardConnection connection : connections) {
+            if (connection != null) {
+                open.add(connection);
+            }
+        }
+        return open;
     }
 
     boolean isOpen(int shard) {

@@ -59,9 +59,57 @@ public final class SortedSet extends Collection {
         }
     }
 
-    /** A chunk of consecutive items. */
+    /** A chunk of consecutive items. Scores have their own array, so that a search rarely follows a reference. */
     private static final class Piece {
-        private final List<Item> items = new ArrayList<>();
+        private double[] scores;
+        private final List<byte[]> members;
+
+        Piece(double[] scores, List<byte[]> members) {
+            this.scores = scores;
+            this.members = new ArrayList<>(members);
+        }
+
+        int size() {
+            return members.size();
+        }
+
+        Item item(int place) {
+            return Item.of(members.get(place), scores[place]);
+        }
+
+        void add(int place, byte[] member, double score) {
+            if (size() == scores.length) {
+                scores = Arrays.copyOf(scores, Math.min(2 * size(), PIECE_MAX));
+            }
+            System.arraycopy(scores, place, scores, place + 1, size() - place);
+            scores[place] = score;
+            members.add(place, member);
+        }
+
+        byte[] remove(int place) {
+            System.arraycopy(scores, place + 1, scores, place, size() - place - 1);
+            return members.remove(place);
+        }
+
+        /** Moves the upper half to a new chunk. */
+        Piece split() {
+            List<byte[]> half = members.subList(size() / 2, size());
+            Piece next = new Piece(Arrays.copyOfRange(scores, size() / 2, size()), half);
+            half.clear();
+            return next;
+        }
+    }
+
+    /** A position in the order. */
+    private interface Bound {
+        /** False for the items before it, true for all others. */
+        boolean isReachedAt(Piece piece, int place);
+
+        static Bound of(byte[] member, double score) {
+            return (piece, place) -> piece.scores[place] == score
+                    ? Arrays.compareUnsigned(piece.members.get(place), member) >= 0
+                    : piece.scores[place] > score;
+        }
     }
 
     @Override
@@ -85,13 +133,10 @@ public final class SortedSet extends Collection {
         long before = scores.bytes();
         Double old = scores.put(member, plain);
         UndoLog.onRollback(old == null ? () -> remove(member) : () -> put(member, old));
-        if (old != null) {
-            if (old == plain) {
-                return false;
-            }
-            removeFromOrder(Item.of(member, old));
+        if (old != null && old == plain) {
+            return false;
         }
-        insert(Item.of(member, plain));
+        insert(old == null ? member : removeFromOrder(member, old), plain);
         grew(scores.bytes() - before + (old == null ? Sizes.OBJECT * 4L + Sizes.REFERENCE : 0));
         return old == null;
     }
@@ -103,44 +148,44 @@ public final class SortedSet extends Collection {
             return false;
         }
         UndoLog.onRollback(() -> put(member, old));
-        removeFromOrder(Item.of(member, old));
+        removeFromOrder(member, old);
         grew(scores.bytes() - before - Sizes.OBJECT * 4L - Sizes.REFERENCE);
         return true;
     }
 
-    private void insert(Item item) {
+    private void insert(byte[] member, double score) {
         if (pieces.isEmpty()) {
-            pieces.add(new Piece());
+            pieces.add(new Piece(new double[] {score}, List.of(member)));
+            return;
         }
-        int number = Math.min(pieceOf(each -> each.compareTo(item) >= 0), pieces.size() - 1);
+        Bound bound = Bound.of(member, score);
+        int number = Math.min(pieceOf(bound), pieces.size() - 1);
         Piece piece = pieces.get(number);
-        piece.items.add(placeIn(piece, each -> each.compareTo(item) >= 0), item);
-        if (piece.items.size() > PIECE_MAX) {
-            List<Item> half = piece.items.subList(PIECE_MAX / 2, piece.items.size());
-            Piece next = new Piece();
-            next.items.addAll(half);
-            half.clear();
-            pieces.add(number + 1, next);
+        piece.add(placeIn(piece, bound), member, score);
+        if (piece.size() == PIECE_MAX) {
+            pieces.add(number + 1, piece.split());
         }
     }
 
-    private void removeFromOrder(Item item) {
-        int number = pieceOf(each -> each.compareTo(item) >= 0);
+    /** Returns the stored array of the member. */
+    private byte[] removeFromOrder(byte[] member, double score) {
+        Bound bound = Bound.of(member, score);
+        int number = pieceOf(bound);
         Piece piece = pieces.get(number);
-        piece.items.remove(placeIn(piece, each -> each.compareTo(item) >= 0));
-        if (piece.items.isEmpty()) {
+        if (piece.size() == 1) {
             pieces.remove(number);
         }
+        return piece.remove(placeIn(piece, bound));
     }
 
     /** The first chunk whose last item is after a bound, or the number of chunks. */
-    private int pieceOf(Predicate<Item> isBehind) {
+    private int pieceOf(Bound bound) {
         int low = 0;
         int high = pieces.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            List<Item> items = pieces.get(middle).items;
-            if (!items.isEmpty() && !isBehind.test(items.getLast())) {
+            Piece piece = pieces.get(middle);
+            if (!bound.isReachedAt(piece, piece.size() - 1)) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -149,12 +194,12 @@ public final class SortedSet extends Collection {
         return low;
     }
 
-    private static int placeIn(Piece piece, Predicate<Item> isBehind) {
+    private static int placeIn(Piece piece, Bound bound) {
         int low = 0;
-        int high = piece.items.size();
+        int high = piece.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (isBehind.test(piece.items.get(middle))) {
+            if (bound.isReachedAt(piece, middle)) {
                 high = middle;
             } else {
                 low = middle + 1;
@@ -169,18 +214,21 @@ public final class SortedSet extends Collection {
      * @param isBehind false for those before it, true for all others
      */
     public int countBefore(Predicate<Item> isBehind) {
-        int number = pieceOf(isBehind);
+        return rank((piece, place) -> isBehind.test(piece.item(place)));
+    }
+
+    private int rank(Bound bound) {
+        int number = pieceOf(bound);
         int before = 0;
         for (int i = 0; i < number; i++) {
-            before += pieces.get(i).items.size();
+            before += pieces.get(i).size();
         }
-        return number == pieces.size() ? before : before + placeIn(pieces.get(number), isBehind);
+        return number == pieces.size() ? before : before + placeIn(pieces.get(number), bound);
     }
 
     /** The rank of an existing member. */
     public int rank(byte[] member, double score) {
-        Item item = Item.of(member, score);
-        return countBefore(each -> each.compareTo(item) >= 0);
+        return rank(Bound.of(member, score));
     }
 
     /** The items in a rank range with an exclusive end. */
@@ -188,9 +236,9 @@ public final class SortedSet extends Collection {
         List<Item> found = new ArrayList<>(Math.max(0, to - from));
         int begin = 0;
         for (Piece piece : pieces) {
-            int end = begin + piece.items.size();
-            if (end > from && begin < to) {
-                found.addAll(piece.items.subList(Math.max(0, from - begin), Math.min(to, end) - begin));
+            int end = begin + piece.size();
+            for (int rank = Math.max(from, begin); rank < Math.min(to, end); rank++) {
+                found.add(piece.item(rank - begin));
             }
             if (end >= to) {
                 break;

@@ -1,7 +1,6 @@
 package meridian.cache.engine;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -29,6 +28,9 @@ public final class Cache {
 
     private static final byte[] REMOVE = "del".getBytes(StandardCharsets.US_ASCII);
     private static final int SECOND = 1000;
+
+    /** A larger buffer for the replies of replicated commands is not reused. */
+    private static final int DISCARDED_BYTES_MAX = 4 << 10;
     /** Execution times are only reported, so they are real ones in simulations too. */
     private static final Ticker STOPWATCH = Machine.ticker();
 
@@ -408,13 +410,14 @@ public final class Cache {
     private void runUnasked(Database database, byte[][] args, Call.Frame frame) {
         Command command = commands.find(args[0]);
         if (command != null) {
-            ByteBuf out = Unpooled.buffer();
-            try {
-                repeater.use(database);
-                run(repeater, command, args, new Reply(out, false), frame);
-            } finally {
-                out.release();
+            repeater.use(database);
+            Reply discarded = repeater.reply();
+            int length = discarded.length();
+            run(repeater, command, args, discarded, frame);
+            if (discarded.length() > DISCARDED_BYTES_MAX) {
+                repeater.renew();
             }
+            discarded.cutBack(length);
         }
     }
 

@@ -70,9 +70,11 @@ public record Command(
         static Keys from(int first, int last, int step) {
             return args -> {
                 int end = last < 0 ? args.length + last : Math.min(last, args.length - 1);
-                return end < first
-                        ? new int[0]
-                        : IntStream.iterate(first, i -> i <= end, i -> i + step).toArray();
+                int[] places = new int[end < first ? 0 : (end - first) / step + 1];
+                for (int i = 0; i < places.length; i++) {
+                    places[i] = first + i * step;
+                }
+                return places;
             };
         }
 
