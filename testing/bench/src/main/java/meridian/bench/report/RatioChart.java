@@ -16,15 +16,6 @@ public final class RatioChart {
     private static final int PIXELS_PER_DOUBLING = 22;
     private static final int FACTOR_MAX = 8;
 
-    private static final String DOCUMENT = """
-            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11" fill="#1f2328">
-            <style>.title{font-weight:bold;font-size:12px}.value{text-anchor:end}.tick{text-anchor:middle;fill:#59636e}path{stroke:#1f2328}.grid{stroke:#d1d9e0}</style>
-            <rect width="100%%" height="100%%" fill="#fff"/>
-            <text x="12" y="22" font-size="16" font-weight="bold">Meridian relative to each peer, on two cores</text>
-            <text x="12" y="41" font-size="12">Right of 1 Meridian is better: ratios of times and sizes are inverted. Bars are medians, lines span all rounds. Grey: the rounds lie on both sides of 1. Bars end at a factor of 8.</text>
-            %s</svg>
-            """;
-
     private final StringBuilder shapes = new StringBuilder();
     private int left;
     private int y = TOP;
@@ -47,7 +38,18 @@ public final class RatioChart {
             chart.group(group.getKey(), group.getValue());
             height = Math.max(height, chart.y);
         }
-        return String.format(Locale.ROOT, DOCUMENT, COLUMNS * COLUMN_WIDTH, height, chart.shapes);
+        return chart.document(height);
+    }
+
+    private String document(int height) {
+        return String.format(Locale.ROOT, """
+            <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11" fill="#1f2328">
+            <style>.title{font-weight:bold;font-size:12px}.value{text-anchor:end}.tick{text-anchor:middle;fill:#59636e}path{stroke:#1f2328}.grid{stroke:#d1d9e0}</style>
+            <rect width="100%%" height="100%%" fill="#fff"/>
+            <text x="12" y="22" font-size="16" font-weight="bold">Meridian relative to each peer, on two cores</text>
+            <text x="12" y="41" font-size="12">Right of 1 Meridian is better: ratios of times and sizes are inverted. Bars are medians, lines span all rounds. Grey: the rounds lie on both sides of 1. Bars end at a factor of 8.</text>
+            %s</svg>
+            """, COLUMNS * COLUMN_WIDTH, height, shapes);
     }
 
     private void group(String title, List<Ratio> ratios) {
@@ -75,7 +77,9 @@ public final class RatioChart {
                 "<rect x='%d' y='%d' width='%d' height='10' fill='%s'/>",
                 Math.min(x(1), end), y - 9, Math.abs(end - x(1)), colour);
         add("<path d='M%d %dH%d'/>", x(spread.min()), y - 4, x(spread.max()));
-        add("<text x='%d' y='%d' class='value'>%.2f</text>", left + COLUMN_WIDTH - 12, y, spread.median());
+        // The reports keep three decimals, so a large inverse is not exact.
+        String value = spread.median() > 100 ? "&gt; 100" : String.format(Locale.ROOT, "%.2f", spread.median());
+        add("<text x='%d' y='%d' class='value'>%s</text>", left + COLUMN_WIDTH - 12, y, value);
     }
 
     private long x(double ratio) {
