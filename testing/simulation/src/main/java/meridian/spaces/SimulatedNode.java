@@ -9,6 +9,7 @@ import meridian.base.Clock;
 import meridian.base.Environment;
 import meridian.base.Invariant;
 import meridian.base.Machine;
+import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.raft.Member;
