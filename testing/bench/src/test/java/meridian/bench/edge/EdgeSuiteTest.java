@@ -27,7 +27,7 @@ class EdgeSuiteTest {
         Comparison comparison =
                 new Comparison("meridian", List.of("nginx", "haproxy", "spring"), List.of(first), List.of());
 
-        assertThat(comparison.goal(first, "nginx")).isEqualTo(new Goal.RatioAtMost(1.5));
+        assertThat(comparison.goal(first, "nginx")).isEqualTo(new Goal.RatioAtMost(1.1));
         assertThat(comparison.goal(first, "haproxy")).isEqualTo(new Goal.None());
         assertThat(comparison.goal(first, "spring")).isEqualTo(new Goal.RatioAtMost(0.4));
     }
