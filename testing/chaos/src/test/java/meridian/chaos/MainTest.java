@@ -29,7 +29,7 @@ class MainTest {
         assertThat(execute("--workload", "kv,music")).isNotZero();
         assertThat(errors.toString())
                 .contains(
-                        "There is no workload 'music': choose from [kv, txn, lock, watch, lease, spaces, moves, shards, paxos, files, log, cache, bullmq, bullmq-everysec, cdn, registry, messaging, sql, sql-async, zookeeper, autoscale]");
+                        "There is no workload 'music': choose from [kv, txn, lock, watch, lease, spaces, moves, read-leases, shards, paxos, files, log, cache, bullmq, bullmq-everysec, cdn, registry, messaging, sql, sql-async, zookeeper, autoscale]");
         assertThat(execute("--nodes", "4")).isNotZero();
         assertThat(errors.toString()).contains("--nodes 4: choose 3, 5 or 6");
     }
