@@ -91,38 +91,38 @@ public final class Job implements AutoCloseable {
 
     /** Begins a run, or interrupts one whose leadership has ended. */
     private void tick() {
-        OptionalLong current = currentTerm();
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            if (term.isPresent()) {
-                if (!term.equals(current) && worker != null) {
-                    worker.interrupt();
-                }
-            } else if (current.isPresent()) {
-                term = current;
-                triggered = false;
-                scheduler.execute(() -> run(current.getAsLong()));
-            } else {
-                failures = 0;
-                if (leadership.announced) {
-                    scheduler.awaitRoleChange(this);
-                    return;
-                }
-            }
-            schedule(LEADER_POLL);
+        OptionalLong current = OptionalLong.empty();
+        boolean polls = !leadership.announced;
+        try {
+            current = leadership.term.get();
+        } catch (RuntimeException e) {
+            // A group that is being closed or replaced may throw, and no role change need follow.
+            LOG.debug("Failed to get the leader for job {} of {}", name, component, e);
+            polls = true;
         }
+        tick(current, polls);
     }
 
-    /** A group that is being closed or replaced may throw. */
-    private OptionalLong currentTerm() {
-        try {
-            return leadership.term.get();
-        } catch (RuntimeException e) {
-            LOG.debug("Failed to get the leader for job {} of {}", name, component, e);
-            return OptionalLong.empty();
+    private synchronized void tick(OptionalLong current, boolean polls) {
+        if (closed) {
+            return;
         }
+        if (term.isPresent()) {
+            if (!term.equals(current) && worker != null) {
+                worker.interrupt();
+            }
+        } else if (current.isPresent()) {
+            term = current;
+            triggered = false;
+            scheduler.execute(() -> run(current.getAsLong()));
+        } else {
+            failures = 0;
+            if (!polls) {
+                scheduler.awaitRoleChange(this);
+                return;
+            }
+        }
+        schedule(LEADER_POLL);
     }
 
     private void run(long inTerm) {

@@ -98,6 +98,21 @@ class JobsTest {
     }
 
     @Test
+    void a_failed_leader_lookup_is_retried_without_a_role_change() throws InterruptedException {
+        AtomicInteger lookups = new AtomicInteger();
+        Job.Leadership leadership = new Job.Leadership(
+                () -> {
+                    if (lookups.incrementAndGet() == 1) {
+                        throw new IllegalStateException("the role is changing");
+                    }
+                    return OptionalLong.of(3);
+                },
+                true);
+        jobs.start("job", NEVER, leadership, current -> events.add("term " + current));
+        assertThat(events.take()).isEqualTo("term 3");
+    }
+
+    @Test
     void a_job_that_keeps_failing_is_reported_until_it_succeeds() throws InterruptedException {
         AtomicInteger runs = new AtomicInteger();
         jobs.every("job", Duration.ofMillis(1), () -> {
