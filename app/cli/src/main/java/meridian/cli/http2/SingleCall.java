@@ -78,7 +78,9 @@ final class SingleCall<Q, A> extends ClientCall<Q, A> {
         } catch (ProtocolException e) {
             status = Status.UNIMPLEMENTED.withDescription(e.getMessage()).withCause(e);
         } catch (IOException e) {
-            status = Status.UNAVAILABLE.withDescription(e.getMessage()).withCause(e);
+            // At the deadline the server resets the stream, possibly before the socket times out.
+            Status failure = deadline.isExpired() ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE;
+            status = failure.withDescription(e.getMessage()).withCause(e);
         }
         caller.onClose(status, trailers);
     }
@@ -91,7 +93,8 @@ final class SingleCall<Q, A> extends ClientCall<Q, A> {
         head.put(":authority", address.toString());
         head.put("te", "trailers");
         head.put("content-type", "application/grpc");
-        head.put("grpc-timeout", Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS)) + "m");
+        // Rounded up, so that the server's deadline never expires before this one.
+        head.put("grpc-timeout", (Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS)) + 1) + "m");
         for (String name : headers.keys()) {
             String value = headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
             head.put(name, Objects.requireNonNull(value, name));
