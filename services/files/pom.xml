@@ -33,6 +33,10 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.github.ben-manes.caffeine</groupId>
+      <artifactId>caffeine</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-spaces</artifactId>
     </dependency>

@@ -177,7 +177,7 @@ final class LeaderCheck {
         }
 
         private void settled() {
-            if (open.decrementAndGet() == 0) {
+            if (open.decrementAndGet() == 0 && !confirmed.isDone()) {
                 confirmed.completeExceptionally(new Replicator.Unavailable("no quorum confirmed the leadership"));
             }
         }

@@ -133,7 +133,8 @@ record FilesPages(
     private ObjectNode upload(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.WRITE, name));
         S3Error.InvalidArgument.unless(!name.key().isEmpty(), "An object needs a name.");
-        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal).requireCapacity(name.bucket());
+        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal)
+                .requireCapacity(objects.buckets().get(name.bucket()));
         try {
             JsonNode piece = Json.read(question.body().toUtf8());
             Optional<byte[]> whole = uploads.add(

@@ -32,7 +32,7 @@ public record Buckets(MetaStore meta) {
         return txn.get(Tables.bucket(name)).map(Bucket::of).orElseThrow(Buckets::absent);
     }
 
-    private static S3Error.Raised absent() {
+    public static S3Error.Raised absent() {
         return S3Error.NoSuchBucket.because("There is no such bucket.");
     }
 

@@ -33,7 +33,7 @@ record AclApi(ObjectStore objects, S3Access access) {
     }
 
     void get(S3Request request) throws IOException {
-        Bucket bucket = objects.buckets().get(request.name.bucket());
+        Bucket bucket = request.bucket();
         Xml result = Xml.result("AccessControlPolicy").addUser("Owner", bucket.owner());
         Xml list = result.child("AccessControlList");
         list.child("Grant")
@@ -52,7 +52,7 @@ record AclApi(ObjectStore objects, S3Access access) {
     void put(S3Request request) throws IOException {
         ObjectHeaders.refuseUnimplemented(request.headers());
         String document = request.document();
-        String owner = objects.buckets().get(request.name.bucket()).owner();
+        String owner = request.bucket().owner();
         boolean isPublic = document.isBlank()
                 ? isPublic(
                         request.header(HEADER).orElseThrow(() -> S3Error.InvalidRequest.because("The ACL is missing.")))

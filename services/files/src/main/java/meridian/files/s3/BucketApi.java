@@ -91,7 +91,6 @@ record BucketApi(ObjectStore objects, S3Access access, ObjectLockApi locks) {
     }
 
     void location(S3Request request) throws IOException {
-        request.respond(Xml.result("LocationConstraint")
-                .set(objects.buckets().get(request.name.bucket()).home()));
+        request.respond(Xml.result("LocationConstraint").set(request.bucket().home()));
     }
 }

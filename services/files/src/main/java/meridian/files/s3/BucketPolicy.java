@@ -3,6 +3,8 @@ package meridian.files.s3;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -18,7 +20,16 @@ final class BucketPolicy {
     private static final String USE_ROLES = " Use roles instead: meridian role grant --on files.";
     private static final Set<String> FIELDS = Set.of("Sid", "Effect", "Principal", "Action", "Resource", "Condition");
 
+    private static final int CACHED_CHARACTERS_MAX = 1 << 20;
+    private static final LoadingCache<Source, BucketPolicy> PARSED = Caffeine.newBuilder()
+            .maximumWeight(CACHED_CHARACTERS_MAX)
+            .<Source, BucketPolicy>weigher((source, _) -> source.document.length())
+            .executor(Runnable::run)
+            .build(source -> parse(source.bucket, source.document));
+
     private final List<Statement> statements;
+
+    private record Source(String bucket, String document) {}
 
     /** The actions that a policy can allow, named as in AWS. */
     enum Action {
@@ -85,7 +96,7 @@ final class BucketPolicy {
 
     private static Stream<Statement> statements(Bucket bucket) {
         return bucket.setting("policy").stream()
-                .flatMap(document -> parse(bucket.name(), document).statements.stream());
+                .flatMap(document -> PARSED.get(new Source(bucket.name(), document)).statements.stream());
     }
 
     boolean isEmpty() {

@@ -37,7 +37,7 @@ record DownloadApi(ObjectStore objects, EncryptionApi sse) {
         }
         addChecksum(request, opened);
         if (request.parameter("versionId").isEmpty()) {
-            request.addExpirationHeader(objects.buckets().get(request.name.bucket()), version);
+            request.addExpirationHeader(request.bucket(), version);
         }
         boolean partial = version.size() > 0
                 && wanted(request, version, opened.manifest()).isPresent();
@@ -49,9 +49,7 @@ record DownloadApi(ObjectStore objects, EncryptionApi sse) {
     }
 
     private static ObjectStore.Opened open(ObjectStore objects, S3Request request) {
-        ObjectName name = request.isAnonymous()
-                ? Website.page(objects.buckets().get(request.name.bucket()), request)
-                : request.name;
+        ObjectName name = request.isAnonymous() ? Website.page(request.bucket(), request) : request.name;
         String id = request.parameter("versionId");
         try {
             return objects.open(

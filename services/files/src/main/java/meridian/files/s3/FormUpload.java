@@ -67,7 +67,7 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas, Encryptio
                         .toUtf8()),
                 fields);
         S3Access.require(!name.key().isEmpty() && access.may(request.signed.caller(), Permission.Action.WRITE, name));
-        quotas.requireCapacity(name.bucket());
+        quotas.requireCapacity(request.bucket());
         ObjectLock.of(fields).requireFuture(objects.instant());
         fields.put(AclApi.HEADER, field.apply("acl"));
         if (AclApi.isPublic(field.apply("acl"))) {

@@ -26,7 +26,7 @@ record ListApi(ObjectStore store) {
                 token.length() % 2 == 0 && token.chars().allMatch(HexFormat::isHexDigit),
                 "The continuation token is invalid.");
         String start = request.parameter(second ? "start-after" : "marker");
-        String owner = store.buckets().get(request.name.bucket()).owner();
+        String owner = request.bucket().owner();
         Xml result = Xml.result("ListBucketResult").add("Name", request.name.bucket());
         Optional<String> last = page(
                         request,

@@ -202,7 +202,7 @@ record MultipartApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
                 });
         request.addVersionHeader(version);
         sse.describe(request, version.labels());
-        request.addExpirationHeader(objects.buckets().get(request.name.bucket()), version);
+        request.addExpirationHeader(request.bucket(), version);
         request.respond(result("CompleteMultipartUploadResult", request)
                 .add("Location", SigV4.encodePath(request.path))
                 .add("ETag", version.digests().quotedEtag())

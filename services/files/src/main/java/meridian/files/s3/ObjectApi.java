@@ -47,7 +47,7 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
 
     private void addHeaders(S3Request request, ObjectVersion written) {
         request.addVersionHeader(written);
-        objects.buckets().find(request.name.bucket()).ifPresent(bucket -> request.addExpirationHeader(bucket, written));
+        request.addExpirationHeader(request.bucket(), written);
     }
 
     /** Data is copied only if it needs another placement or checksum, or if a customer key is involved. */
@@ -70,7 +70,7 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
                 && objects.buckets()
                         .get(source.name().bucket())
                         .home()
-                        .equals(objects.buckets().get(request.name.bucket()).home())) {
+                        .equals(request.bucket().home())) {
             return objects.copy(source.name(), source.version(), request.name, labels, Conditions.ofWrite(request));
         }
         ObjectStore.Opened opened =

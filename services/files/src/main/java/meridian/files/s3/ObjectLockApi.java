@@ -84,7 +84,7 @@ record ObjectLockApi(ObjectStore objects, S3Access access, S3Handler.Cluster clu
     }
 
     private ObjectLock read(S3Request request, Function<ObjectLock, String> wanted) {
-        ObjectLock.requireEnabled(objects.buckets().get(request.name.bucket()));
+        ObjectLock.requireEnabled(request.bucket());
         ObjectLock lock = ObjectLock.of(objects.get(request.name, request.parameter("versionId"))
                 .labels()
                 .headers());
@@ -111,7 +111,7 @@ record ObjectLockApi(ObjectStore objects, S3Access access, S3Handler.Cluster clu
     }
 
     private void change(S3Request request, UnaryOperator<ObjectLock> change) throws IOException {
-        ObjectLock.requireEnabled(objects.buckets().get(request.name.bucket()));
+        ObjectLock.requireEnabled(request.bucket());
         objects.relabel(
                 request.name,
                 request.parameter("versionId"),

@@ -19,9 +19,8 @@ public record Quotas(Buckets buckets, long perUser, Supplier<Optional<String>> d
         });
     }
 
-    public void requireCapacity(String name) {
+    public void requireCapacity(Bucket bucket) {
         requireDisk();
-        Bucket bucket = buckets.get(name);
         bucket.setting(Bucket.QUOTA)
                 .ifPresent(quota -> S3Error.QuotaExceeded.unless(
                         bucket.usage().bytes() < Long.parseLong(quota), "The bucket is at its quota."));

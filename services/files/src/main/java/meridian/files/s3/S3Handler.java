@@ -15,6 +15,7 @@ import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.files.meta.Bucket;
+import meridian.files.meta.Buckets;
 import meridian.files.meta.ObjectStore;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
@@ -182,15 +183,17 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             quotas.requireDisk();
         }
         if (route.need() == Routes.Need.UPLOAD) {
-            quotas.requireCapacity(request.name.bucket());
+            quotas.requireCapacity(request.bucket());
         }
         route.action().run(request);
     }
 
     /** The checks that depend on the bucket. Returns the operation, which its website configuration may change. */
     private Routes.Route admit(S3Request request, Routes.Route found, boolean byRole) {
-        S3Access.require(byRole || objects.buckets().find(request.name.bucket()).isPresent());
-        Bucket bucket = objects.buckets().get(request.name.bucket());
+        Optional<Bucket> stored = objects.buckets().find(request.name.bucket());
+        S3Access.require(byRole || stored.isPresent());
+        Bucket bucket = stored.orElseThrow(Buckets::absent);
+        request.setBucket(bucket);
         CorsRules.apply(bucket, request);
         boolean lists = found.orPolicy().equals(Optional.of(BucketPolicy.Action.ListBucket));
         Routes.Route route = lists && Website.isHomePage(bucket, request) ? routes.download() : found;

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.access.Caller;
@@ -21,6 +22,7 @@ import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
 import meridian.server.streaming.StreamingExchange;
+import org.jspecify.annotations.Nullable;
 
 /** A parsed S3 request: object, parameters and signer. */
 final class S3Request {
@@ -38,6 +40,8 @@ final class S3Request {
     boolean needsPublicAcl;
     /** Whether its caller may create the object, but not replace it. */
     boolean createsOnly;
+
+    private @Nullable Bucket bucket;
 
     /** @param key for the chunks of a body; only with Signature Version 4 */
     record Signed(Caller caller, Optional<SigV4> key, String signature) {
@@ -58,6 +62,15 @@ final class S3Request {
         path = decodePath(target[0]);
         query = parameters(target.length > 1 ? target[1] : "");
         name = ObjectName.parse(hostBucket() + path);
+    }
+
+    /** Its bucket, as read when the request was admitted. */
+    Bucket bucket() {
+        return Objects.requireNonNull(bucket, "bucket");
+    }
+
+    void setBucket(Bucket bucket) {
+        this.bucket = bucket;
     }
 
     /** Whether its host is {@code files.domain} or below it. */
