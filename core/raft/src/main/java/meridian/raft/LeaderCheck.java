@@ -56,8 +56,12 @@ final class LeaderCheck {
     /** The other half, on a voter: whether this is still the latest term that it knows. */
     private byte respond(ByteReader request) {
         long term = request.varint();
-        // Older versions neither send nor read this.
+        // Older versions neither send nor read the fields after the term.
         boolean wantsLease = request.hasMore() && request.bool();
+        if (request.hasMore() && !request.text().equals(division.getId().toString())) {
+            // It is for another incarnation of this node, which may have voted in a later term.
+            return REFUSED;
+        }
         if (wantsLease && lease.promise(term, division.getInfo()::getCurrentTerm)) {
             return PROMISED;
         }
@@ -97,11 +101,15 @@ final class LeaderCheck {
         }
         Optional<Round> promises =
                 lease.request(term, configuration.getLogEntryIndex()).map(request -> promises(request, configuration));
-        byte[] question =
-                new ByteWriter(11).varint(term).bool(promises.isPresent()).toArray();
+
         for (RaftPeerId voter : round.voters()) {
             NodeId node = Peers.node(voter);
             if (!voter.equals(division.getId())) {
+                byte[] question = new ByteWriter(64)
+                        .varint(term)
+                        .bool(promises.isPresent())
+                        .text(voter.toString())
+                        .toArray();
                 transport
                         .call(node, RaftServices.CONFIRM_TERM, question, config.requestTimeout())
                         .whenComplete((response, failure) -> {

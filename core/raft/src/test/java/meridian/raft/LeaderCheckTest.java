@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import meridian.base.ByteWriter;
 import meridian.base.Machine;
 import meridian.raft.Cluster.Node;
 import org.apache.ratis.server.DivisionInfo;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("node")
 class LeaderCheckTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
     @TempDir
     Path folder;
 
@@ -32,15 +36,56 @@ class LeaderCheckTest {
                 cluster.switchboard.cut(next.member.node(), old.member.node());
                 cluster.write(next, "after");
             });
-            LeaderCheck check = new LeaderCheck(
-                    pausing,
-                    old.transport,
-                    RaftConfig.of(folder, "test", old.member, List.of()),
-                    new ReadLease(Machine.ticker(), Machine.disk(), folder));
-            long newest = Cluster.get(check.readIndex().exceptionally(failure -> Long.MAX_VALUE));
+            long newest = Cluster.get(check(old, pausing).readIndex().exceptionally(failure -> Long.MAX_VALUE));
             assertThat(newest)
                     .isGreaterThanOrEqualTo(next.replicator.status().applied().index());
         }
+    }
+
+    @Test
+    void a_voter_that_lost_its_data_does_not_confirm_a_deposed_leader() {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node old = cluster.leader();
+            Node next = cluster.follower();
+            Node voter = cluster.thirdBeside(old, next);
+            cluster.write(old, "before");
+            cluster.awaitSame();
+            RaftServer.Division pausing = pausing(old.replicator.division, () -> {
+                cluster.transfer(old, next);
+                cluster.switchboard.cut(next.member.node(), old.member.node());
+                cluster.write(next, "after");
+                cluster.stop(next);
+                cluster.stop(voter);
+                cluster.loseData(voter.member.node().name());
+                cluster.start(voter.member.node().name());
+            });
+            assertThat(check(old, pausing).readIndex())
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("no quorum confirmed");
+        }
+    }
+
+    @Test
+    void a_voter_answers_older_versions_which_name_no_addressee() {
+        try (Cluster cluster = Cluster.started(folder, 1)) {
+            Node node = cluster.leader();
+            for (ByteWriter request : List.of(
+                    new ByteWriter(11).varint(term(node)),
+                    new ByteWriter(11).varint(term(node)).bool(false))) {
+                assertThat(Cluster.get(node.transport.call(
+                                node.member.node(), RaftServices.CONFIRM_TERM, request.toArray(), TIMEOUT)))
+                        .containsExactly(1);
+            }
+        }
+    }
+
+    private LeaderCheck check(Node node, RaftServer.Division division) {
+        return new LeaderCheck(
+                division,
+                node.transport,
+                RaftConfig.of(folder, "test", node.member, List.of()),
+                new ReadLease(Machine.ticker(), Machine.disk(), folder));
     }
 
     private static long term(Node node) {
