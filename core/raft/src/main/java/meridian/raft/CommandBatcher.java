@@ -238,12 +238,6 @@ final class CommandBatcher {
                 waiting -> waiting.outcome().complete(Outcome.notApplied(Refusal.STOPPED, "this node is stopping")));
     }
 
-    /** Runs something later, on another thread. */
-    @FunctionalInterface
-    interface Timer {
-        void after(long nanos, Runnable work);
-    }
-
     /** Sends a batch. The future completes when every command in it has its outcome. */
     @FunctionalInterface
     interface Sender {

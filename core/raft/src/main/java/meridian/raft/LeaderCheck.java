@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
+import meridian.base.Ticker;
 import meridian.net.Transport;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -38,9 +39,16 @@ final class LeaderCheck {
     private final RaftServer.Division division;
     private final Transport transport;
     private final RaftConfig config;
-    private final SharedRound<Long> rounds = new SharedRound<>(this::round);
+    private final SharedRound<Long> rounds;
 
-    LeaderCheck(RaftServer.Division division, Transport transport, RaftConfig config, ReadLease lease) {
+    LeaderCheck(
+            RaftServer.Division division,
+            Transport transport,
+            RaftConfig config,
+            ReadLease lease,
+            Ticker ticker,
+            Timer timer) {
+        this.rounds = new SharedRound<>(ticker, timer, this::round);
         this.lease = lease;
         this.division = division;
         this.transport = transport;

@@ -7,6 +7,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.base.ByteWriter;
 import meridian.base.Machine;
@@ -80,12 +81,31 @@ class LeaderCheckTest {
         }
     }
 
+    @Test
+    void a_read_does_not_wait_for_an_earlier_round() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.disableElectionTimeouts();
+            cluster.startAll();
+            Node leader = cluster.leader();
+            cluster.switchboard.holdTheLineFor(RaftServices.CONFIRM_TERM);
+            cluster.switchboard.lose(RaftServices.CONFIRM_TERM);
+            CompletableFuture<Position> earlier = leader.replicator.readBarrier();
+            Cluster.await("both voters are asked", () -> cluster.switchboard.callsHeld() == 2);
+            cluster.switchboard.heal();
+            Cluster.get(leader.replicator.readBarrier());
+            Cluster.get(cluster.follower().replicator.readBarrier());
+            assertThat(earlier).isNotDone();
+        }
+    }
+
     private LeaderCheck check(Node node, RaftServer.Division division) {
         return new LeaderCheck(
                 division,
                 node.transport,
                 RaftConfig.of(folder, "test", node.member, List.of()),
-                new ReadLease(Machine.ticker(), Machine.disk(), folder));
+                new ReadLease(Machine.ticker(), Machine.disk(), folder),
+                Machine.ticker(),
+                (_, _) -> {});
     }
 
     private static long term(Node node) {
