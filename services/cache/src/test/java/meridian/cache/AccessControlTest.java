@@ -73,6 +73,22 @@ class AccessControlTest {
         return ((Reply.Done<String>) reply).value();
     }
 
+    @Test
+    void deleting_a_user_closes_its_connections_on_every_shard_thread() {
+        try (CacheNodes sharded = CacheNodes.start("shards: 2", "local")) {
+            sharded.commands().enableAccessControl("readwrite own: --prefix --on cache");
+            // Sockets are assigned to the threads in turn.
+            try (RespClient first = sharded.client(0);
+                    RespClient second = sharded.client(0)) {
+                List<RespClient> clients = List.of(first, second);
+                clients.forEach(client ->
+                        assertThat(client.request("auth", "anna", "secret")).isEqualTo("+OK"));
+                sharded.commands().done("user delete anna --user root");
+                clients.forEach(AccessControlTest::assertClosed);
+            }
+        }
+    }
+
     private static void assertClosed(RespClient client) {
         assertThatThrownBy(client::read)
                 .isInstanceOf(UncheckedIOException.class)
