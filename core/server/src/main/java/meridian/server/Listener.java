@@ -283,6 +283,10 @@ public final class Listener implements AutoCloseable {
                 : new Address(address.host(), ((InetSocketAddress) bound.localAddress()).getPort());
     }
 
+    public int connections() {
+        return limit.count();
+    }
+
     /** Lets another process of this user bind the port too, with {@code SO_REUSEPORT}, so that it can take over. */
     public synchronized void share() {
         if (server != null && server.isOpen()) {

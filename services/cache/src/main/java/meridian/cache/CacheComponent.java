@@ -153,7 +153,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         node.access().onChange(server.cluster()::pollSoon);
         LeaderHandover handover = new LeaderHandover(node);
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop, handover));
-        CacheMetrics.register(node.metrics(), server.cluster());
+        CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,
                 libraries,

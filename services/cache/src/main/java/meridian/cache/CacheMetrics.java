@@ -13,7 +13,8 @@ import meridian.server.Metrics;
 final class CacheMetrics {
     private CacheMetrics() {}
 
-    static void register(Metrics metrics, CacheCluster cacheCluster) {
+    static void register(Metrics metrics, CacheServer server) {
+        CacheCluster cacheCluster = server.cluster();
         metrics.observe(cacheCluster::lag)
                 .gauge(
                         "meridian.cache.unconfirmed.writes",
@@ -46,7 +47,7 @@ final class CacheMetrics {
                 .gauge(
                         "meridian.cache.clients",
                         "Clients of the cache that are connected to this node",
-                        sum(Cache::clientCount))
+                        _ -> server.connections())
                 .gauge(
                         "meridian.cache.copies",
                         "Other nodes that have a complete replica of the cache",

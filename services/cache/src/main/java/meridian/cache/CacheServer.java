@@ -108,6 +108,10 @@ final class CacheServer implements AutoCloseable {
         return listener.address();
     }
 
+    int connections() {
+        return listener.connections();
+    }
+
     CacheThreads threads() {
         return threads;
     }

@@ -89,6 +89,19 @@ class AccessControlTest {
         }
     }
 
+    @Test
+    void reset_logs_out_on_every_shard() {
+        try (CacheNodes sharded = CacheNodes.start("shards: 2", "local")) {
+            sharded.commands().enableAccessControl("readwrite a --prefix --on cache");
+            try (RespClient client = sharded.client(0)) {
+                client.request("auth", "anna", "secret");
+                assertThat(client.request("set", "a", "1")).isEqualTo("+OK");
+                client.request("reset");
+                assertThat(client.request("get", "a").toString()).startsWith("-NOAUTH");
+            }
+        }
+    }
+
     private static void assertClosed(RespClient client) {
         assertThatThrownBy(client::read)
                 .isInstanceOf(UncheckedIOException.class)

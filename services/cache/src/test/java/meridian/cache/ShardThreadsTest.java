@@ -88,6 +88,21 @@ class ShardThreadsTest {
     }
 
     @Test
+    void a_shard_pauses_while_its_replies_wait_for_another_shard() {
+        String large = "x".repeat(1 << 20);
+        onFirst.request("set", IN_FIRST, large);
+        blockSecondThread();
+        onFirst.send("get", IN_SECOND);
+        IntStream.range(0, 50).forEach(_ -> onFirst.send("get", IN_FIRST));
+        alsoOnFirst.request("ping");
+        alsoOnFirst.request("ping");
+
+        unblock();
+        assertThat(onFirst.read()).isEqualTo(RespClient.NOTHING);
+        IntStream.range(0, 50).forEach(_ -> assertThat(onFirst.read()).isEqualTo("$" + large));
+    }
+
+    @Test
     void messages_for_a_blocked_thread_are_limited() {
         onSecond.request("subscribe", "news");
         blockSecondThread();

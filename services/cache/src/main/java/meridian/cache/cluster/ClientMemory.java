@@ -19,10 +19,15 @@ public final class ClientMemory {
     /** Smaller changes are not recorded, so that most commands take no lock. */
     private static final int PRECISION_BYTES = 2 << 10;
 
+    private static final int LARGE_BYTES = 64 << 10;
+
     private final long limit;
     private final Set<Account> accounts = new HashSet<>();
     private long used;
     private long evictions;
+
+    /** The memory of evicted clients that their threads have not freed yet. */
+    private long unreleased;
 
     /** @param limit in bytes */
     public ClientMemory(long limit) {
@@ -51,20 +56,32 @@ public final class ClientMemory {
             account.held = bytes;
         }
         List<Account> evicted = new ArrayList<>();
+        if (unreleased > limit / 2 && bytes > LARGE_BYTES && accounts.contains(account)) {
+            // Only the caller's own memory can be freed immediately.
+            evicted.add(evict(account));
+        }
         while (used > limit) {
-            Account largest = Collections.max(accounts, Comparator.comparingLong(each -> each.held));
-            // With exponential backoff, or clients could fill the log.
-            if (Long.bitCount(++evictions) == 1) {
-                LOG.warn(
-                        "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",
-                        largest.client.address(),
-                        largest.held,
-                        evictions);
-            }
-            remove(largest);
-            evicted.add(largest);
+            evicted.add(evict(Collections.max(accounts, Comparator.comparingLong(each -> each.held))));
         }
         return evicted;
+    }
+
+    private synchronized Account evict(Account account) {
+        // With exponential backoff, or clients could fill the log.
+        if (Long.bitCount(++evictions) == 1) {
+            LOG.warn(
+                    "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",
+                    account.client.address(),
+                    account.held,
+                    evictions);
+        }
+        remove(account);
+        unreleased += account.held;
+        return account;
+    }
+
+    private synchronized void released(Account account) {
+        unreleased -= account.held;
     }
 
     private synchronized void remove(Account account) {
@@ -98,6 +115,7 @@ public final class ClientMemory {
         }
 
         private void disconnect() {
+            released(this);
             release.run();
             client.close();
         }

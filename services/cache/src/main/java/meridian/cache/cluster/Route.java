@@ -42,7 +42,10 @@ sealed interface Route {
         return switch (command.name()) {
             case "del", "unlink", "exists", "touch" -> split(args, keys, 1, shards, false);
             case "mget" -> split(args, keys, 1, shards, true);
-            case "mset" -> split(args, keys, 2, shards, false);
+            case "mset" ->
+                args.length % 2 == 0
+                        ? new Refused("ERR wrong number of arguments for 'mset' command")
+                        : split(args, keys, 2, shards, false);
             default -> new Refused(CROSSES);
         };
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.cache.engine.Args;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Slot;
@@ -16,6 +17,10 @@ import meridian.cache.engine.Slot;
  */
 final class RoutedTransaction {
     private static final int NONE = -1;
+
+    /** Their result would be wrong if only the transaction's shard ran them. */
+    private static final Set<String> ON_ALL_SHARDS =
+            Set.of("bgrewriteaof", "config", "dbsize", "flushall", "flushdb", "keys", "randomkey", "scan", "swapdb");
 
     private final int shards;
     private final Sender sender;
@@ -35,6 +40,9 @@ final class RoutedTransaction {
         void ignore(int shard, byte[]... args);
 
         boolean forward(int shard, byte[][] args);
+
+        /** Passes on a pending {@code CLIENT CACHING}. */
+        void sendCaching(IntStream shards);
 
         void send(String line);
     }
@@ -97,7 +105,18 @@ final class RoutedTransaction {
         return sender.forward(shard(), args);
     }
 
+    /** Makes EXEC fail. */
+    void refuse(Command command) {
+        sender.send("-ERR " + command.name().toUpperCase(Locale.ROOT)
+                + " inside MULTI is not supported in a sharded cache");
+        spoiled = true;
+    }
+
     boolean queue(Command command, byte[][] args) {
+        if (shards > 1 && ON_ALL_SHARDS.contains(command.name())) {
+            refuse(command);
+            return true;
+        }
         int[] keys = command.keys().find(args);
         if (keys.length == 0 && !begun) {
             early.add(args);
@@ -123,6 +142,7 @@ final class RoutedTransaction {
             if (!sender.canRequest(shard)) {
                 return false;
             }
+            sender.sendCaching(IntStream.of(shard));
             sender.ignore(shard, Args.of("multi"));
             early.forEach(args -> sender.ignore(shard, args));
             begun = true;

@@ -34,10 +34,14 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private static final int HOME = 0;
     private static final long POLL_AGAIN_MILLIS = 50;
     private static final int RESPONSES_MAX = 10_000;
+    private static final int UNAUTHENTICATED_RESPONSES_MAX = 16;
     private static final int UNREAD_MAX = 1 << 20;
 
     /** Of replies that wait for an earlier one. */
     private static final int UNDELIVERED_MAX = 32 << 20;
+
+    /** Beyond it, only the shard that the next reply waits for continues. */
+    private static final int UNDELIVERED_WINDOW = 1 << 20;
 
     /** They change the meaning of other replies, so those must arrive first. */
     private static final Set<String> ALONE = Set.of(
@@ -73,6 +77,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private byte @Nullable [][] postponed;
     private byte @Nullable [][] caching;
     private long undelivered;
+    private long requests;
     private int turn;
 
     /** The shards that have yet to confirm a change of the connection's state. */
@@ -132,20 +137,25 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         }
         if (!ended) {
             // The rest of a long command must still be read.
-            boolean isBusy = held || unconfirmed > 0 || postponed != null || responses.size() >= RESPONSES_MAX;
+            boolean isBusy = held || unconfirmed > 0 || postponed != null || isPipelineFull();
             client.listen(client.isReady()
                     && (!isBusy || incoming.bytes().readableBytes() < UNREAD_MAX)
                     && shards.open().stream().allMatch(ShardConnection::receives));
         }
     }
 
+    private boolean isPipelineFull() {
+        return responses.size() >= RESPONSES_MAX
+                || (responses.size() >= UNAUTHENTICATED_RESPONSES_MAX && isUnauthenticated());
+    }
+
+    @Override
+    public boolean acceptsReplies(ShardConnection connection) {
+        return undelivered < UNDELIVERED_WINDOW || shards.hasOldestPendingRequest(connection);
+    }
+
     private void takeCommands() {
-        while (!ended
-                && !held
-                && unconfirmed == 0
-                && !closing
-                && responses.size() < RESPONSES_MAX
-                && client.isReady()) {
+        while (!ended && !held && unconfirmed == 0 && !closing && !isPipelineFull() && client.isReady()) {
             byte[][] args = postponed == null ? next() : postponed;
             postponed = null;
             if (args == null) {
@@ -201,6 +211,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             client.send(Unpooled.wrappedBuffer(ready.toArray(ByteBuf[]::new)));
         }
         if ((closing && responses.isEmpty()) || undelivered > UNDELIVERED_MAX) {
+            end();
             client.close();
         }
         account.update(heldBytes());
@@ -240,7 +251,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             // It had a primary a moment ago: the client reconnects, as whenever a shard moves.
             client.close();
         } else {
-            connection.request(args, replies, taker);
+            connection.request(++requests, args, replies, taker);
         }
     }
 
@@ -301,6 +312,10 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         if (redirects && redirect(command, args)) {
             return true;
         }
+        if (transaction.isOpen() && ALONE.contains(command.name()) && !command.is(Flag.IMMEDIATE)) {
+            transaction.refuse(command);
+            return true;
+        }
         return switch (command.name()) {
             case "quit" -> {
                 send("+OK");
@@ -349,8 +364,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                     return false;
                 }
                 if (caching != null) {
-                    ignore(shard, caching);
-                    caching = null;
+                    sendCaching(IntStream.of(shard));
                 }
                 boolean waits = command.is(Flag.BLOCKING);
                 held |= waits;
@@ -363,6 +377,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                 if (!canRequest(parts.stream().mapToInt(Route.Part::shard))) {
                     return false;
                 }
+                sendCaching(parts.stream().mapToInt(Route.Part::shard));
                 MergedReply response = respond(parts.size(), merge, _ -> {});
                 for (int i = 0; i < parts.size(); i++) {
                     request(parts.get(i).shard(), parts.get(i).array(), 1, response.part(i));
@@ -373,6 +388,15 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     }
 
     // Connection state.
+
+    @Override
+    public void sendCaching(IntStream numbers) {
+        byte[][] pending = caching;
+        caching = null;
+        if (pending != null) {
+            numbers.forEach(shard -> ignore(shard, pending));
+        }
+    }
 
     /** The login and the protocol version apply to all sessions. */
     private boolean introduce(String name, byte[][] args) {
@@ -394,7 +418,9 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             }
             held = true;
             request(HOME, Args.of("acl", "whoami", "caller"), 1, (who, _) -> {
-                if (!Replies.isError(who)) {
+                if (Replies.isError(who)) {
+                    caller = Caller.ANONYMOUS;
+                } else {
                     String line = who.toString(StandardCharsets.UTF_8);
                     caller = CallerText.parse(
                             line.substring(line.indexOf('\n') + 1).strip());
@@ -445,6 +471,11 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                 } catch (CommandError e) {
                     send("-" + e.getMessage());
                 }
+                yield true;
+            }
+            case "kill", "unblock" -> {
+                // They would reach only the client's session on one shard.
+                send("-ERR CLIENT " + about.toUpperCase(Locale.ROOT) + " is not supported in a sharded cache");
                 yield true;
             }
             case "tracking" -> track(args, options);

@@ -31,6 +31,9 @@ final class ShardConnection implements Session.Line {
         /** Whether it has subscribed with RESP2, where messages look like replies. */
         boolean mistakesNews();
 
+        /** Whether the shard may produce more replies. */
+        boolean acceptsReplies(ShardConnection connection);
+
         /** Replies have arrived. */
         void run();
 
@@ -49,9 +52,11 @@ final class ShardConnection implements Session.Line {
 
     private static final class PendingRequest {
         private final Taker taker;
+        private final long sequence;
         private int missing;
 
-        private PendingRequest(Taker taker, int missing) {
+        private PendingRequest(long sequence, Taker taker, int missing) {
+            this.sequence = sequence;
             this.taker = taker;
             this.missing = missing;
         }
@@ -66,13 +71,20 @@ final class ShardConnection implements Session.Line {
         there = conversation;
     }
 
-    /** @param replies how many there will be, unless the first one is an error */
-    void request(byte[][] args, int replies, Taker taker) {
+    /**
+     * @param sequence orders the client's requests across all shards
+     * @param replies how many there will be, unless the first one is an error
+     */
+    void request(long sequence, byte[][] args, int replies, Taker taker) {
         if (requests == null) {
             requests = PooledByteBufAllocator.DEFAULT.buffer();
         }
         Replies.write(requests, args);
-        questions.add(new PendingRequest(taker, replies));
+        questions.add(new PendingRequest(sequence, taker, replies));
+    }
+
+    long oldestPendingRequest() {
+        return questions.isEmpty() ? Long.MAX_VALUE : questions.getFirst().sequence;
     }
 
     boolean isIdle() {
@@ -102,7 +114,7 @@ final class ShardConnection implements Session.Line {
      * writable.
      */
     boolean resume() {
-        if (!stopped || there == null || !client.isReady()) {
+        if (!stopped || there == null || !isReady()) {
             return false;
         }
         stopped = false;
@@ -164,8 +176,9 @@ final class ShardConnection implements Session.Line {
 
     @Override
     public boolean isReady() {
-        stopped |= !client.isReady();
-        return client.isReady();
+        boolean ready = client.isReady() && primary.acceptsReplies(this);
+        stopped |= !ready;
+        return ready;
     }
 
     @Override

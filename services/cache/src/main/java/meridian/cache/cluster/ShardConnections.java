@@ -44,6 +44,10 @@ final class ShardConnections {
         return open;
     }
 
+    boolean hasOldestPendingRequest(ShardConnection connection) {
+        return open().stream().allMatch(other -> other.oldestPendingRequest() >= connection.oldestPendingRequest());
+    }
+
     boolean isOpen(int shard) {
         return connections.get(shard) != null;
     }
@@ -59,7 +63,7 @@ final class ShardConnections {
         return cluster.open(shard, next, caller)
                 .map(handler -> {
                     next.begin(handler);
-                    sessionState.values().forEach(args -> next.request(args, 1, ShardConnection.Taker.DISCARD));
+                    sessionState.values().forEach(args -> next.request(0, args, 1, ShardConnection.Taker.DISCARD));
                     connections.set(shard, next);
                     return next;
                 })

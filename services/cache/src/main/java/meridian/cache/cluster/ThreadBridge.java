@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +35,8 @@ final class ThreadBridge implements ClientHandler {
         this.clientThread = CacheThreads.direct(clientLoop);
         this.shardThread = CacheThreads.direct(shardLoop);
         this.shard = new ShardSide(shardLoop, client.address(), client.isLocal());
-        this.requests = new Pipe(clientThread, shardThread, memory.open(this::end, client));
-        this.replies = new Pipe(shardThread, clientThread, memory.open(shard::close, shard));
+        this.requests = new Pipe(clientThread, shardThread, memory, this::end, client);
+        this.replies = new Pipe(shardThread, clientThread, memory, shard::close, shard);
         shardThread.execute(() -> open.apply(shard).ifPresentOrElse(opened -> shard.handler = opened, shard::close));
     }
 
@@ -69,6 +71,7 @@ final class ThreadBridge implements ClientHandler {
         if (!ended) {
             ended = true;
             requests.account.close();
+            replies.discard();
             shardThread.execute(shard::close);
         }
     }
@@ -81,6 +84,8 @@ final class ThreadBridge implements ClientHandler {
         private final Executor sender;
         private final Executor receiver;
         private final ClientMemory.Account account;
+        private final Queue<byte[]> queue = new ConcurrentLinkedQueue<>();
+        private volatile boolean discarded;
 
         /** Used by the sender. */
         private long unacknowledged;
@@ -88,19 +93,35 @@ final class ThreadBridge implements ClientHandler {
         /** Since the last acknowledgement. Used by the receiver. */
         private long received;
 
-        Pipe(Executor sender, Executor receiver, ClientMemory.Account account) {
+        Pipe(Executor sender, Executor receiver, ClientMemory memory, Runnable onEviction, Session.Line owner) {
             this.sender = sender;
             this.receiver = receiver;
-            this.account = account;
+            this.account = memory.open(
+                    () -> {
+                        discard();
+                        onEviction.run();
+                    },
+                    owner);
+        }
+
+        /** Frees the queued data without waiting for the receiver. For any thread. */
+        void discard() {
+            discarded = true;
+            queue.clear();
         }
 
         void send(ByteBuf data, Consumer<ByteBuf> to) {
-            byte[] bytes = ByteBufUtil.getBytes(data);
+            long size = (long) data.readableBytes() + MESSAGE_OVERHEAD;
+            if (!discarded) {
+                queue.add(ByteBufUtil.getBytes(data));
+            }
             data.release();
-            long size = (long) bytes.length + MESSAGE_OVERHEAD;
             receiver.execute(() -> {
-                received += size;
-                to.accept(Unpooled.wrappedBuffer(bytes));
+                byte[] bytes = queue.poll();
+                if (bytes != null && !discarded) {
+                    received += size;
+                    to.accept(Unpooled.wrappedBuffer(bytes));
+                }
             });
             add(size);
         }

@@ -363,7 +363,10 @@ public final class Cache {
                     nearCaches.read(client, args[place]);
                 }
             }
-            if (!command.name().equals("client")) {
+            // CLIENT CACHING applies to the next command, or to a whole transaction.
+            if (!command.name().equals("client")
+                    && !command.name().equals("multi")
+                    && frame != Call.Frame.TRANSACTION) {
                 client.setKeeps(null);
             }
         } catch (CommandError e) {

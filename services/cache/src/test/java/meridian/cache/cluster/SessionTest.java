@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.access.Caller;
 import meridian.base.Machine;
 import meridian.cache.command.Commands;
@@ -19,7 +20,7 @@ import meridian.cache.engine.Settings;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** A blocked command's timer retains its arguments until the timeout. */
+/** The memory that sessions retain. */
 class SessionTest {
     private final Cache cache = new Cache(
             Commands.table(),
@@ -47,6 +48,20 @@ class SessionTest {
         assertThat(timers).extracting(Future::isCancelled).containsExactly(true, false);
         request("rpush other here");
         assertThat(timers).extracting(Future::isCancelled).containsExactly(true, true);
+    }
+
+    @Test
+    void memory_stays_bounded_while_the_threads_of_evicted_clients_are_busy() {
+        long limit = 10 << 20;
+        ClientMemory memory = new ClientMemory(limit);
+        AtomicLong allocated = new AtomicLong();
+        for (int i = 0; i < 100; i++) {
+            // Each is smaller than the earlier ones, so it is never the largest.
+            long bytes = limit / 10 - i;
+            allocated.addAndGet(bytes);
+            memory.open(() -> allocated.addAndGet(-bytes), new Stopped()).update(bytes);
+        }
+        assertThat(allocated).hasValueLessThan(2 * limit);
     }
 
     /** No time passes for it. */
