@@ -43,7 +43,7 @@ final class FastFailover {
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(250);
 
-    /** One second: an election whose votes were lost is retried. */
+    /** One second. Ratis refuses the call once the term is later than the last entry's, so a lost election is left to Raft's timeouts. */
     private static final int POLLS_BETWEEN_ELECTIONS = 20;
 
     /** Placeholder for no leader. */

@@ -161,7 +161,6 @@ public final class RatisReplicator implements Replicator {
 
     private void start() throws IOException {
         leaderCheck.start();
-        failover.start();
         serve.start(transport);
         transport.serve(RaftServices.SUBMIT, (from, request) -> takeBatch(request, Urgency.AT_ONCE));
         transport.serve(RaftServices.SUBMIT_WITH_OTHERS, (from, request) -> takeBatch(request, Urgency.WITH_OTHERS));
@@ -186,6 +185,8 @@ public final class RatisReplicator implements Replicator {
         if (!bootstrap.joins() || membership.isAgreed()) {
             bootstrap.belongsTo(membership.members());
         }
+        // Only now can this node vote in an election that it agrees to.
+        failover.start();
         failoverCheck.start();
         every(PERSIST_PERIOD, adapter::persistWhatIsNew);
         every(MAINTENANCE_PERIOD, this::maintain);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.List;
+import meridian.base.NodeId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,26 @@ class FastFailoverTest {
             cluster.start("n3");
             cluster.start("n2");
             cluster.write(cluster.leader(), "two of three");
+        }
+    }
+
+    @Test
+    void a_starting_node_agrees_to_no_election_before_it_can_vote() {
+        try (Cluster cluster = new Cluster(folder, 2)) {
+            cluster.disableElectionTimeouts();
+            cluster.startAll();
+            cluster.leader();
+            List.copyOf(cluster.nodes.values()).forEach(cluster::stop);
+            cluster.start("n1");
+            NodeId slow = new NodeId("n2");
+            cluster.switchboard.beforeServing(RaftServices.VOTE, () -> {
+                int before = cluster.switchboard.sent(RaftServices.SUCCEED, slow);
+                Cluster.await(
+                        "n1 has acted on a response",
+                        () -> cluster.switchboard.sent(RaftServices.SUCCEED, slow) >= before + 2);
+            });
+            cluster.start(slow.name());
+            cluster.write(cluster.leader(), "both are up");
         }
     }
 

@@ -37,6 +37,8 @@ final class Switchboard {
     private final AtomicInteger callsHeld = new AtomicInteger();
     private final Map<List<Object>, AtomicInteger> sent = new ConcurrentHashMap<>();
 
+    private final Map<Service, Runnable> beforeServing = new ConcurrentHashMap<>();
+
     Transport connect(NodeId node) {
         Line line = new Line(node);
         lines.put(node, line);
@@ -72,6 +74,11 @@ final class Switchboard {
     /** Wraps a node's handler for this service. */
     void intercept(NodeId node, Service service, UnaryOperator<Transport.Handler> around) {
         Objects.requireNonNull(lines.get(node)).handlers.compute(service.number(), (_, was) -> around.apply(was));
+    }
+
+    /** Runs an action on the thread of the next node that starts, just before it serves this service. */
+    void beforeServing(Service service, Runnable action) {
+        beforeServing.put(service, action);
     }
 
     /** The number of calls held so far. */
@@ -122,6 +129,7 @@ final class Switchboard {
 
         @Override
         public void serve(Service service, Handler handler) {
+            Optional.ofNullable(beforeServing.remove(service)).ifPresent(Runnable::run);
             handlers.put(service.number(), handler);
         }
 
