@@ -25,6 +25,7 @@ final class MetadataSpace implements Spaces.Listener {
     private final CompletableFuture<Store> first = new CompletableFuture<>();
     private volatile Optional<Store> store = Optional.empty();
     private volatile @Nullable Store lastOpened;
+    private volatile Runnable reopened = () -> {};
 
     MetadataSpace(Spaces spaces, IntSupplier featureLevel) {
         this.featureLevel = featureLevel;
@@ -45,6 +46,10 @@ final class MetadataSpace implements Spaces.Listener {
 
     void whenOpened(Runnable action) {
         first.thenRun(action);
+    }
+
+    void onReopen(Runnable action) {
+        reopened = action;
     }
 
     Store store() {
@@ -83,7 +88,9 @@ final class MetadataSpace implements Spaces.Listener {
         if (name.equals(NAME)) {
             store = Optional.of(opened);
             lastOpened = opened;
-            first.complete(opened);
+            if (!first.complete(opened)) {
+                reopened.run();
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
 import meridian.files.maintenance.ChunkRepair;
 import meridian.files.maintenance.Maintenance;
+import meridian.files.maintenance.Notifier;
 import meridian.files.meta.BodyEncryption;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
@@ -58,6 +59,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final MetaStore meta;
     private final Volumes volumes;
     private final Maintenance upkeep;
+    private final Notifier notifier;
     private final FilesPages pages;
     private final BucketSource backups;
     private final Optional<StreamingServer> server;
@@ -115,9 +117,12 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                         new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal),
                         new RequestLimits(config.requestsMax(), config.memory()))))
                 : Optional.empty();
+        notifier = new Notifier(metadata::store, upkeep::notifyTopics);
+        metadata.onReopen(notifier::trigger);
         metadata.whenOpened(() -> {
             volumes.watch(node.watchdog());
             upkeep.start(metadata::group);
+            notifier.start(node.jobs(), metadata::group);
         });
         spaces.listen(metadata);
         node.offer(ObjectSource.class, new LocalObjects(objects, metadata));
@@ -307,6 +312,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         opener.interrupt();
         server.ifPresent(StreamingServer::close);
 
+        notifier.close();
         volumes.close();
     }
 }

@@ -34,7 +34,6 @@ public final class Maintenance {
     private static final Rpc.Spec<Boolean, Long> MISSED = Rpc.Spec.of("files-missed-chunk", Boolean.class, Long.class);
     private static final Duration REPAIR_TIMEOUT = Duration.ofHours(12);
     private static final Duration RETRY = Duration.ofSeconds(5);
-    private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
 
     /** Minimum pause after a pass, as a multiple of its duration. */
     private static final int REST = 9;
@@ -81,7 +80,10 @@ public final class Maintenance {
             expireAndCount();
             rest(lifecycleJob, interval, begin);
         });
-        node.jobs().onLeader("notifications", NOTIFY_INTERVAL, metadata, _ -> buckets.notifyTopics(node.store()));
+    }
+
+    public void notifyTopics() {
+        buckets.notifyTopics(node.store());
     }
 
     /** An overloaded node misses chunks all the time, so that does not shorten its pause after a pass. */
