@@ -13,6 +13,9 @@ import meridian.raft.Role;
 
 /** The background jobs of one component. The node closes them before the component. */
 public final class Jobs implements AutoCloseable {
+    /** The interval of a job that runs again only when it is triggered, or after a failure. */
+    public static final Duration UNTIL_TRIGGERED = Duration.ofDays(36_500);
+
     private final String component;
     private final JobScheduler scheduler;
     private final Supplier<Replicator.Status> defaultGroup;

@@ -1,6 +1,5 @@
 package meridian.cluster;
 
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,9 +23,6 @@ public final class StateFollower implements AutoCloseable {
     private static final int PAGE_KEYS = 10_000;
     private static final int BATCH_BYTES = 1 << 20;
 
-    /** The watcher triggers the job. */
-    private static final Duration INTERVAL = Duration.ofMinutes(1);
-
     private final Store store;
     private final Bytes prefix;
     private final Listener listener;
@@ -47,7 +43,7 @@ public final class StateFollower implements AutoCloseable {
         this.store = store;
         this.prefix = prefix;
         this.listener = listener;
-        job.complete(jobs.every("follow-state", INTERVAL, this::follow));
+        job.complete(jobs.every("follow-state", Jobs.UNTIL_TRIGGERED, this::follow));
     }
 
     private void follow() throws InterruptedException, ExecutionException {

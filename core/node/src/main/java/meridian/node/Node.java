@@ -29,6 +29,7 @@ import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Job;
 import meridian.cluster.JobScheduler;
+import meridian.cluster.Jobs;
 import meridian.cluster.Site;
 import meridian.component.BackupSources;
 import meridian.component.Component;
@@ -79,7 +80,6 @@ public final class Node implements AutoCloseable {
     /** With one loop, a slow client request would stall the group, even on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
 
-    private static final Duration MIGRATION_INTERVAL = Duration.ofMinutes(1);
     private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeConfig config;
@@ -287,9 +287,11 @@ public final class Node implements AutoCloseable {
             Job migration = own.jobs()
                     .onLeader(
                             "migrate-state",
-                            MIGRATION_INTERVAL,
+                            Jobs.UNTIL_TRIGGERED,
                             _ -> own.state().migrate());
             own.use(GroupControl.class).onFeatureLevelChange(migration::trigger);
+            // The level may have changed since the first run.
+            migration.trigger();
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import meridian.backup.repository.Backup;
 import meridian.backup.repository.Repository;
 import meridian.cluster.Job;
+import meridian.cluster.Jobs;
 import meridian.component.NodeContext;
 import meridian.raft.Role;
 import org.slf4j.Logger;
@@ -80,8 +81,9 @@ final class BackupSchedule {
         } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_POLL) < 0) {
             return;
         }
-        job.setInterval(POLL_INTERVAL);
-        if (config.get().to().isEmpty()
+        boolean unused = config.get().to().isEmpty();
+        job.setInterval(unused ? Jobs.UNTIL_TRIGGERED : POLL_INTERVAL);
+        if (unused
                 || node.isRestoring()
                 || state.task.get().filter(state::isActive).isPresent()) {
             return;

@@ -10,6 +10,7 @@ import java.util.stream.Collectors;
 import meridian.backup.repository.Repository;
 import meridian.base.NodeId;
 import meridian.cluster.Job;
+import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.command.Failure;
 import meridian.component.BackupSource;
@@ -25,7 +26,6 @@ import org.slf4j.LoggerFactory;
 /** Runs the task that is assigned to this node, also again after a restart. */
 final class TaskRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TaskRunner.class);
-    private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
     private static final Duration RESTORE_INTERVAL = Duration.ofSeconds(5);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -54,7 +54,7 @@ final class TaskRunner implements AutoCloseable {
                                         .map(BackupSource::kind)
                                         .toList(),
                                 meter.map(Meter::progress).orElse(BackupApi.Progress.NONE)));
-        this.job = node.jobs().every("task", node.isRestoring() ? RESTORE_INTERVAL : IDLE_INTERVAL, this::run);
+        this.job = node.jobs().every("task", node.isRestoring() ? RESTORE_INTERVAL : Jobs.UNTIL_TRIGGERED, this::run);
         this.unwatch = node.state().watch(BackupState.TASKS, this::stateChanged);
     }
 
@@ -63,7 +63,7 @@ final class TaskRunner implements AutoCloseable {
         assigned = state.own().map(Task::id).orElse("");
         if (node.isRestoring() && state.clusterRestored.get().isPresent()) {
             node.use(PendingRestore.class).finish();
-            job.setInterval(IDLE_INTERVAL);
+            job.setInterval(Jobs.UNTIL_TRIGGERED);
         }
         if (!assigned.equals(before)) {
             job.trigger();

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
+import meridian.cluster.Jobs;
 import meridian.command.ApiCall;
 import meridian.component.AdminAuth;
 import meridian.component.Buckets;
@@ -34,7 +35,6 @@ import org.jspecify.annotations.Nullable;
 /** Wires up the pipelines on one node, and has a {@link Runner} for each that is or was assigned to it. */
 final class RunningFlow implements RunningComponent {
     private static final Duration ACTIVE_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
     private static final int CONNECTIONS_MAX = 2_000;
     private static final int BUFFER_BYTES = 32 << 20;
 
@@ -81,7 +81,7 @@ final class RunningFlow implements RunningComponent {
 
     private void changed() {
         used = !state.all().isEmpty();
-        jobs.forEach(job -> job.setInterval(used ? ACTIVE_INTERVAL : IDLE_INTERVAL));
+        jobs.forEach(job -> job.setInterval(used ? ACTIVE_INTERVAL : Jobs.UNTIL_TRIGGERED));
         jobs.forEach(Job::trigger);
         runners.values().forEach(Runner::trigger);
     }

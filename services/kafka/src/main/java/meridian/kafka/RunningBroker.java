@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import meridian.cluster.Job;
+import meridian.cluster.Jobs;
 import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
 import meridian.raft.Role;
@@ -27,6 +28,7 @@ final class RunningBroker implements Supervisor.Instance {
     private final Map<String, Object> client;
     private final Decommission decommission;
     private final List<Job> jobs;
+    private final CompletableFuture<Job> quorumCheck = new CompletableFuture<>();
 
     private volatile boolean closed;
     private volatile boolean joining;
@@ -48,9 +50,10 @@ final class RunningBroker implements Supervisor.Instance {
         this.client = client;
         this.decommission = new Decommission(node, client);
         Rebalance rebalance = new Rebalance(node, client, decommission, rebalanceRate);
+        quorumCheck.complete(node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())));
         this.jobs = List.of(
                 node.jobs().every("feeds", POLL_INTERVAL, () -> updateFeeds(registry)),
-                node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())),
+                quorumCheck.join(),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
                 node.jobs().onLeader("reassign", POLL_INTERVAL, _ -> {
                     decommission.run();
@@ -84,6 +87,8 @@ final class RunningBroker implements Supervisor.Instance {
                 joining = lease.admin().describeMetadataQuorum().quorumInfo().get().voters().stream()
                         .noneMatch(voter -> voter.replicaId() == id);
             }
+        } else {
+            quorumCheck.join().setInterval(Jobs.UNTIL_TRIGGERED);
         }
     }
 

@@ -21,6 +21,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
+import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
@@ -68,7 +69,7 @@ public final class Writer {
         this.replica = replica;
         this.memoryMax = memoryMax;
         this.returned = returned;
-        this.job = node.jobs().every("write", Duration.ofMinutes(1), this::drain);
+        this.job = node.jobs().every("write", Jobs.UNTIL_TRIGGERED, this::drain);
         this.rpc = node.cluster().rpc(WRITE, this::enqueue);
     }
 
