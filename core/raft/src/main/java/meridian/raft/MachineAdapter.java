@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
+import meridian.base.Disk;
 import meridian.base.Durations;
 import meridian.base.HybridClock;
 import meridian.base.Invariant;
@@ -25,6 +26,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.AtomicMetadataFile;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -43,6 +45,7 @@ final class MachineAdapter extends BaseStateMachine {
     private final RaftConfig config;
     private final HybridClock clock;
     private final Ticker ticker;
+    private final Disk disk;
     private final AppliedIndex applied;
     private final SnapshotFetch fetch;
     private final RaftEvents events;
@@ -58,6 +61,7 @@ final class MachineAdapter extends BaseStateMachine {
             RaftConfig config,
             HybridClock clock,
             Ticker ticker,
+            Disk disk,
             AppliedIndex applied,
             SnapshotFetch fetch,
             RaftEvents events) {
@@ -65,6 +69,7 @@ final class MachineAdapter extends BaseStateMachine {
         this.config = config;
         this.clock = clock;
         this.ticker = ticker;
+        this.disk = disk;
         this.applied = applied;
         this.fetch = fetch;
         this.events = events;
@@ -73,6 +78,7 @@ final class MachineAdapter extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
+        AtomicMetadataFile.install(storage, disk::replace);
         getLifeCycle().startAndTransition(() -> setLastAppliedTermIndex(termIndex(machine.applied())));
     }
 

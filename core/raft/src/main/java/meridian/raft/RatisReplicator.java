@@ -137,7 +137,7 @@ public final class RatisReplicator implements Replicator {
         fetch.leftover().ifPresent(machine::install);
         this.applied = new AppliedIndex(machine.applied());
         this.serve = new SnapshotServe(machine, disk, ticker);
-        this.adapter = new MachineAdapter(machine, config, clock, ticker, applied, fetch, new Events());
+        this.adapter = new MachineAdapter(machine, config, clock, ticker, disk, applied, fetch, new Events());
         this.bootstrap = new ClusterBootstrap(transport, config, machine, disk);
         bootstrap.start();
         this.lease = new ReadLease(ticker, disk, config.folder());

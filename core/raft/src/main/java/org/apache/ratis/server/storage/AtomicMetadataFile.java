@@ -1,0 +1,69 @@
+package org.apache.ratis.server.storage;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+
+/**
+ * The file with a replica's term and vote. Ratis 3.3 renames its temporary file even if writing it has failed, so an election on a
+ * full disk leaves an empty file, and a replica that cannot start. Ratis has no extension point for it, hence this package.
+ */
+public final class AtomicMetadataFile extends RaftStorageMetadataFileImpl {
+    private final Path path;
+    private final BiConsumer<Path, byte[]> replace;
+    private RaftStorageMetadata current;
+
+    private AtomicMetadataFile(File file, BiConsumer<Path, byte[]> replace) throws IOException {
+        super(file);
+        this.path = file.toPath();
+        this.replace = replace;
+        this.current = load(file);
+    }
+
+    /** @param replace replaces a file atomically and durably, or throws {@link UncheckedIOException} */
+    @SuppressWarnings("unchecked")
+    public static void install(RaftStorage storage, BiConsumer<Path, byte[]> replace) throws IOException {
+        File file = ((RaftStorageImpl) storage).getStorageDir().getMetaFile();
+        ((AtomicReference<RaftStorageMetadataFileImpl>) field(field(storage, "metaFile"), "ref"))
+                .set(new AtomicMetadataFile(file, replace));
+    }
+
+    private static Object field(Object owner, String name) {
+        try {
+            Field field = owner.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            return field.get(owner);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis is not supported", e);
+        }
+    }
+
+    @Override
+    public synchronized RaftStorageMetadata getMetadata() {
+        return current;
+    }
+
+    @Override
+    public synchronized void persist(RaftStorageMetadata next) throws IOException {
+        if (next.equals(current)) {
+            return;
+        }
+        Properties properties = new Properties();
+        properties.setProperty("term", Long.toString(next.getTerm()));
+        properties.setProperty("votedFor", next.getVotedFor().toString());
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        properties.store(content, "");
+        try {
+            replace.accept(path, content.toByteArray());
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        current = next;
+    }
+}
