@@ -8,6 +8,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
+import meridian.cli.application.ApplyCommand;
+import meridian.cli.application.DiffCommand;
+import meridian.cli.application.ExportCommand;
 import meridian.cli.certificate.CertCommand;
 import meridian.cli.dev.DevCommand;
 import meridian.cli.dev.EnvCommand;
@@ -96,7 +99,7 @@ final class Commands implements CommandContext {
                 HelpTopic.CLUSTER,
                 List.of(
                         CommandEntry.of("up", () -> new UpCommand(installation, screen, disk, this::remote)),
-                        CommandEntry.of("dev", () -> DevCommand.create(components, environment, screen, disk)),
+                        CommandEntry.of("dev", () -> DevCommand.create(installation, environment, screen, disk)),
                         CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
                         CommandEntry.of("status", () -> {
                             RemoteOptions remote = remote();
@@ -106,7 +109,11 @@ final class Commands implements CommandContext {
                         CommandEntry.group("member", "Manages cluster members.", this::members),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
-                List.of(CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
+                List.of(
+                        CommandEntry.of("apply", () -> new ApplyCommand(this, components)),
+                        CommandEntry.of("diff", () -> new DiffCommand(this, components)),
+                        CommandEntry.of("export", () -> new ExportCommand(this, components)),
+                        CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
                 HelpTopic.SECURITY,
                 List.of(
                         CommandEntry.group("access", "Turns access control on and off.", this::access),

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
+import meridian.component.application.ResourceType;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -68,6 +69,11 @@ public interface Component<C> {
     /** The commands that it adds to {@code meridian}. Called for each command, so it only names them. */
     default List<CommandEntry> commands(CommandContext context) {
         return List.of();
+    }
+
+    /** Its section of application files. Sections are applied in the order of the components. */
+    default Optional<ResourceType<?>> resourceType() {
+        return Optional.empty();
     }
 
     /** The heading under which {@code meridian --help} lists its commands. */

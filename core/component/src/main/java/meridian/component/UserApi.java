@@ -150,6 +150,10 @@ public final class UserApi {
             require(name, denial(user(), List.of(Permission.on(kind, needed, Bytes.utf8(name)))));
         }
 
+        public void requireRoot(String name) {
+            require(name, user().admin().map(_ -> "Permission denied: this requires the root role."));
+        }
+
         public void require(String name, Optional<String> denial) {
             target = name;
             if (denial.isPresent()) {

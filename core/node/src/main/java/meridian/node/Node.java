@@ -210,6 +210,7 @@ public final class Node implements AutoCloseable {
                 this::statuses,
                 ports.disk());
         context.offer(NodeReport.class, status);
+        new Applications(context).register();
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));

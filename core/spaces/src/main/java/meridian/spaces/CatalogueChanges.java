@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
@@ -33,9 +32,6 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
 
     /** The catalogue has each twice, and a change carries two catalogues. */
     private static final int SPLIT_KEY_BYTES_MAX = 512;
-
-    private static final int PORT_MAX = 65_000;
-    private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,25}");
 
     CompletableFuture<Reply<Boolean>> announce(Site site) {
         return change(catalogue -> catalogue.with(site, first.members()), ATTEMPTS_MAX);
@@ -282,7 +278,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         String name = request.getName();
         int port = request.getPort();
         require(
-                NAME.matcher(name).matches(),
+                name.matches(Spaces.NAME),
                 "a space's name has up to 26 small letters, digits and dashes, and begins with a letter");
         require(
                 !name.equals(Spaces.DEFAULT) && catalogue.space(name).isEmpty(),
@@ -298,7 +294,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 name.startsWith(Spaces.INTERNAL) || !request.getSurvive().equals(Survival.NODE.word()),
                 "a space survives region, zone or none");
         require(request.getQuotaBytes() >= 0, "a quota cannot be negative");
-        require(port >= 0 && port <= PORT_MAX, "a space's port is at most " + PORT_MAX);
+        require(port >= 0 && port <= Spaces.PORT_MAX, "a space's port is at most " + Spaces.PORT_MAX);
         require(
                 port == 0 || catalogue.spaces().stream().noneMatch(each -> each.port() == port),
                 "another space has port " + port);

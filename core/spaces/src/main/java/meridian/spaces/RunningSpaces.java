@@ -340,6 +340,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         .setHome(space.home())
                         .setSurvive(space.survival().word())
                         .setPort(first.ownPort(space))
+                        .setBasePort(space.port())
+                        .setConfiguredHome(space.home())
                         .setReadLeases(space.hasReadLeases())
                         .addAllWantedVoters(catalogue.votersOf(space.number()).stream()
                                 .map(NodeId::name)

@@ -27,6 +27,11 @@ public interface Spaces {
     /** Name prefix of components' own spaces. Clients cannot create, use or delete these. */
     String INTERNAL = "meridian-";
 
+    /** The regular expression for names. */
+    String NAME = "[a-z][a-z0-9-]{0,25}";
+
+    int PORT_MAX = 65_000;
+
     /** Ends the refusal of a split that can be requested again shortly. */
     String UNSETTLED = "is still starting, splitting or moving";
 

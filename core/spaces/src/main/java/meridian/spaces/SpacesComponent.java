@@ -1,14 +1,17 @@
 package meridian.spaces;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.component.application.ResourceType;
 import meridian.server.config.Fields;
 import meridian.spaces.command.SpaceCommand;
+import meridian.spaces.command.SpaceResource;
 
 /** Offers {@link Spaces}, and keeps the leader of each group at home. */
 public final class SpacesComponent implements Component<SpacesConfig> {
@@ -38,6 +41,11 @@ public final class SpacesComponent implements Component<SpacesConfig> {
         node.offer(Spaces.class, spaces);
         spaces.start(node.metrics());
         return spaces;
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new SpaceResource());
     }
 
     @Override

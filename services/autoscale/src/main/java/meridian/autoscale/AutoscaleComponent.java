@@ -3,6 +3,7 @@ package meridian.autoscale;
 import java.util.List;
 import java.util.Optional;
 import meridian.autoscale.command.ScaleCommands;
+import meridian.autoscale.command.TargetResource;
 import meridian.autoscale.process.Agent;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -12,6 +13,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.component.application.ResourceType;
 import meridian.server.config.Fields;
 
 /** Scales processes, Kubernetes workloads, pipelines and machines with their load. */
@@ -45,6 +47,11 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
                 nodes -> new ConsolePage.Headline(
                         Formats.count(ConsolePage.sum(nodes, "targets"), "target"),
                         Formats.count(ConsolePage.sum(nodes, "instances"), "instance") + " on the nodes")));
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new TargetResource());
     }
 
     @Override

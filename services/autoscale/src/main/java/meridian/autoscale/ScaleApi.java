@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The operations behind {@code meridian scale} and the console's page. */
 public final class ScaleApi {
     public static final ApiCall<String, Applied> APPLY = call("apply", String.class, Applied.class);
+    public static final ApiCall<String, Boolean> CHECK = call("check", String.class, Boolean.class);
     public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);
     public static final ApiCall<Selection, Details[]> SHOW = call("show", Selection.class, Details[].class);
     public static final ApiCall<String, String> FILE = call("file", String.class, String.class);

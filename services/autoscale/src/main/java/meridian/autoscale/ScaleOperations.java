@@ -56,6 +56,10 @@ final class ScaleOperations {
     UserApi register() {
         UserApi api = new UserApi(node);
         api.audited(ScaleApi.APPLY, this::apply);
+        api.read(ScaleApi.CHECK, (request, text) -> {
+            check(request, text);
+            return true;
+        });
         api.audited(ScaleApi.SET, this::set);
         api.audited(
                 ScaleApi.PAUSE,
@@ -88,7 +92,7 @@ final class ScaleOperations {
         return region == null ? entry.regions() : List.of(region);
     }
 
-    private ScaleApi.Applied apply(UserApi.Request request, String text) {
+    private ScaleState.Entry check(UserApi.Request request, String text) {
         request.require(
                 "",
                 Optional.of("Permission denied: a role must grant `write NAME --on scale`.")
@@ -112,16 +116,23 @@ final class ScaleOperations {
                 target.workload().driver(),
                 "the driver cannot be changed; delete the target first");
 
-        ScaleState.Entry entry =
-                new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions), target);
+        checkOthers(target, errors);
+        errors.throwIfAny();
+        return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions), target);
+    }
+
+    private ScaleApi.Applied apply(UserApi.Request request, String text) {
+        ScaleState.Entry entry = check(request, text);
+        boolean created = state.find(entry.name()).isEmpty();
         boolean paused = node.state().transact(txn -> {
             txn.scan(KeyRange.prefix(Bytes.utf8(ScaleState.TARGETS)), Integer.MAX_VALUE);
-            checkOthers(target, errors);
+            FileErrors errors = new FileErrors(text);
+            checkOthers(entry.target(), errors);
             errors.throwIfAny();
             return save(txn, entry);
         });
         controllers.wake(entry);
-        return new ScaleApi.Applied(name, regions, old.isEmpty(), paused);
+        return new ScaleApi.Applied(entry.name(), entry.regions(), created, paused);
     }
 
     /** Returns whether it stays paused in a region. */

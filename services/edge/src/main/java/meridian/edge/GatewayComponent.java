@@ -25,6 +25,7 @@ import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
+import meridian.component.application.ResourceType;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.command.EdgeCommands;
@@ -105,19 +106,26 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 Optional.of(
                         token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))),
                 Optional.of(host));
+        ApplicationRoutes routes = new ApplicationRoutes(node);
         try {
             if (config.file.isPresent()) {
+                routes.register(() -> {
+                    throw new Refusal("a gateway with edge.config takes no routes from applications: use edge.key");
+                });
                 GatewayFile followed = GatewayFile.follow(config.file.get(), context);
                 return new Running(() -> describe(followed.gateway()), pages(node, host, cache), followed::close);
             }
-            if (config.key.isPresent()) {
-                StoredGateway stored = new StoredGateway(node.store(), config.key.get(), node.folder(), context);
-                return new Running(stored::status, pages(node, host, cache), stored::close);
-            }
-            return RunningComponent.disabled("");
+            StoredGateway stored = new StoredGateway(node, config.key, routes, context);
+            routes.register(stored::base);
+            return new Running(stored::status, pages(node, host, cache), stored::close);
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Refusal("edge.config: " + e.getMessage());
         }
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new RoutesResource());
     }
 
     @Override

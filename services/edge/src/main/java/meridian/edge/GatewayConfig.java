@@ -60,11 +60,32 @@ public record GatewayConfig(
         }
     }
 
-    public static GatewayConfig read(Fields fields) {
+    GatewayConfig with(GatewayFragment routing) {
         return new GatewayConfig(
-                fields.named("listeners", GatewayListenerConfig::read, "Listeners, by names of your choice."),
-                fields.named("services", ServiceConfig::read, "Services by name; routes refer to them."),
-                fields.groups("routes", RouteConfig::read, "Routes; the first match wins."),
+                routing.listeners(),
+                routing.services(),
+                routing.routes(),
+                guard,
+                http,
+                forwarded,
+                accessLog,
+                admin,
+                dns,
+                kubernetes,
+                loops,
+                cache,
+                tiers,
+                acme,
+                data,
+                folder);
+    }
+
+    public static GatewayConfig read(Fields fields) {
+        GatewayFragment routing = GatewayFragment.read(fields);
+        return new GatewayConfig(
+                routing.listeners(),
+                routing.services(),
+                routing.routes(),
                 fields.group("guard", GuardConfig::read, "Access rules for all routes."),
                 fields.group("http", HttpConfig::read, "Limits and timeouts for HTTP clients."),
                 fields.group(

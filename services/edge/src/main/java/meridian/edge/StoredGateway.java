@@ -10,19 +10,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.cluster.StateFollower;
 import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
 import meridian.component.Problem;
-import meridian.server.config.ConfigFile;
 import meridian.store.KeyValue;
-import meridian.store.Store;
 import meridian.store.watch.KeyRangeWatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gateway configured by a store key, so that all nodes share one configuration. An invalid one is logged, and the
- * previous one stays; without the key no gateway runs.
+ * A gateway configured by a store key and by the routes of applications, so that all nodes share one configuration. An invalid one is
+ * logged, and the previous one stays; without any, no gateway runs.
  */
 final class StoredGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredGateway.class);
@@ -30,69 +30,90 @@ final class StoredGateway implements AutoCloseable {
     private static final Executor RETRY =
             CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread);
 
-    private final String key;
     private final Path folder;
     private final GatewayContext context;
-    private final KeyRangeWatcher keys;
+    private final Optional<KeyRangeWatcher> keys;
+    private final StateFollower applications;
+    private Optional<String> base = Optional.empty();
+    private List<String> fragments = List.of();
+
+    /** No route may be served before the key's access rules are known. */
+    private boolean baseIsKnown;
+
+    private boolean closed;
     private @Nullable Gateway gateway;
     private boolean invalid;
     private String bindError = "";
 
-    /** Counts changes of the key, and the closing. A retry is void after the next one. */
+    /** Counts changes of the configuration. A retry is void after the next one. */
     private long changes;
 
-    /** @param folder the base of relative paths in the configuration */
-    StoredGateway(Store store, String key, Path folder, GatewayContext context) {
-        this.key = key;
-        this.folder = folder;
+    StoredGateway(NodeContext node, Optional<String> key, ApplicationRoutes routes, GatewayContext context) {
+        this.folder = node.folder();
         this.context = context;
-        this.keys = KeyRangeWatcher.follow(store, KeyRange.single(Bytes.utf8(key)), this::changed);
+        this.baseIsKnown = key.isEmpty();
+        this.keys = key.map(
+                name -> KeyRangeWatcher.follow(node.store(), KeyRange.single(Bytes.utf8(name)), this::keyChanged));
+        this.applications = routes.follow(this::fragmentsChanged);
     }
 
-    private synchronized void changed(List<KeyValue> found) {
+    synchronized String base() {
+        return base.orElse("");
+    }
+
+    private synchronized void keyChanged(List<KeyValue> found) {
+        base = found.stream().findFirst().map(row -> row.value().toUtf8());
+        baseIsKnown = true;
         bindError = "";
-        apply(found.stream().findFirst(), ++changes);
+        apply(++changes);
     }
 
-    private synchronized void apply(Optional<KeyValue> value, long change) {
-        if (change != changes) {
+    private synchronized void fragmentsChanged(List<String> next) {
+        if (!next.equals(fragments)) {
+            fragments = next;
+            bindError = "";
+            apply(++changes);
+        }
+    }
+
+    private synchronized void apply(long change) {
+        if (change != changes || closed || !baseIsKnown) {
             return;
         }
         invalid = false;
-        if (value.isEmpty()) {
-            LOG.info("Key {} does not exist, so this node runs no gateway", key);
+        if (base.isEmpty() && fragments.isEmpty()) {
+            LOG.info("The store has no gateway configuration, so this node runs no gateway");
             closeGateway();
             return;
         }
         try {
-            GatewayConfig config = ConfigFile.read(value.get().value().toUtf8(), folder, GatewayConfig::read);
+            GatewayConfig config = GatewayFragment.merge(base(), fragments, folder);
             if (gateway == null) {
                 gateway = Gateway.start(config, context);
             } else {
                 gateway.apply(config);
             }
-            LOG.info(
-                    "Applied the gateway configuration in key {} at revision {}",
-                    key,
-                    value.get().modRevision());
+            LOG.info("Applied the gateway configuration in the store");
         } catch (IllegalArgumentException | UncheckedIOException e) {
             invalid = true;
             if (bindError.isEmpty()) {
                 LOG.warn(
-                        "Failed to apply the gateway configuration in key {}; nothing changed:\n{}",
-                        key,
-                        e.getMessage());
+                        "Failed to apply the gateway configuration in the store; nothing changed:\n{}", e.getMessage());
             }
             if (gateway == null && e.getCause() instanceof BindException) {
                 bindError = String.valueOf(e.getMessage());
-                RETRY.execute(() -> apply(value, change));
+                RETRY.execute(() -> apply(change));
             }
         }
     }
 
     /** Without the error itself, which may quote a secret: every user sees the status. */
     synchronized ComponentStatus status() {
-        String error = "The configuration in the key of edge.key cannot be applied; node.log has the error";
+        if (keys.isEmpty() && fragments.isEmpty()) {
+            return new ComponentStatus(ComponentStatus.State.DISABLED, "");
+        }
+        String error = "The configuration in " + (fragments.isEmpty() ? "" : "an application or ")
+                + "the key of edge.key cannot be applied; node.log has the error";
         if (gateway == null) {
             return invalid
                     ? new ComponentStatus(ComponentStatus.State.FAILED, bindError.isEmpty() ? error : bindError)
@@ -111,9 +132,10 @@ final class StoredGateway implements AutoCloseable {
 
     @Override
     public void close() {
-        keys.close();
+        keys.ifPresent(KeyRangeWatcher::close);
+        applications.close();
         synchronized (this) {
-            changes++;
+            closed = true;
             closeGateway();
         }
     }

@@ -14,6 +14,8 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.component.application.ResourceType;
+import meridian.files.command.BucketResource;
 import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
 import meridian.server.PortConfig;
@@ -74,6 +76,11 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public RunningComponent start(FilesConfig config, NodeContext node) {
         return new RunningFiles(config, node);
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new BucketResource());
     }
 
     @Override

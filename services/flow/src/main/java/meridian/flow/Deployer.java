@@ -45,11 +45,11 @@ final class Deployer {
     }
 
     /** @param apply false for a check */
-    FlowApi.Checked deploy(PipelineFile file, FlowApi.Deploy request, String owner, boolean apply)
+    FlowApi.Checked deploy(PipelineFile file, FlowApi.Deploy request, String owner, Set<String> pending, boolean apply)
             throws InterruptedException {
         Pipeline pipeline = file.pipeline();
         resources.cluster(request.cluster());
-        Set<String> topics = validate(file);
+        Set<String> topics = validate(file, pending);
         List<byte[]> jars = resources.jars(pipeline);
         Map<String, String> models = resources.models(pipeline);
         Plan plan;
@@ -138,7 +138,7 @@ final class Deployer {
 
     WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request) throws InterruptedException {
         Pipeline pipeline = file.pipeline();
-        Set<String> topics = validate(file);
+        Set<String> topics = validate(file, Set.of());
         Map<String, List<String>> samples = new HashMap<>(request.samples());
         for (String name : samples.keySet()) {
             if (!pipeline.sources().containsKey(name)) {
@@ -180,7 +180,7 @@ final class Deployer {
     }
 
     /** Returns the existing topics. */
-    private Set<String> validate(PipelineFile file) {
+    private Set<String> validate(PipelineFile file, Set<String> pending) {
         workers.requireInstalled();
         Pipeline pipeline = file.pipeline();
         PortConfig broker = resources.topics().loginPort();
@@ -191,7 +191,7 @@ final class Deployer {
         }
         resources.buckets();
         Set<String> topics = resources.topics().list().keySet();
-        Map<String, String> errors = resources.missing(pipeline, topics);
+        Map<String, String> errors = resources.missing(pipeline, topics, pending);
         List<String> regions = node.cluster().members().stream()
                 .map(member -> member.site().region())
                 .toList();

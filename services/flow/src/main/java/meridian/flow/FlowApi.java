@@ -2,6 +2,7 @@ package meridian.flow;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.command.ApiCall;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The operations behind {@code meridian flow}, and the console's data. */
 public final class FlowApi {
     public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>("flow", "check", Deploy.class, Checked.class);
+    public static final ApiCall<Declared, Checked> PLAN = new ApiCall<>("flow", "plan", Declared.class, Checked.class);
     public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>("flow", "run", Deploy.class, Checked.class);
     public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW =
             new ApiCall<>("flow", "preview", Sample.class, WorkerApi.Preview.class);
@@ -33,6 +35,13 @@ public final class FlowApi {
     private FlowApi() {}
 
     public record Deploy(String text, String cluster, boolean discardState, boolean replay) {}
+
+    /**
+     * A check for an application file.
+     *
+     * @param pending the resources that will exist, such as {@code topics/orders}
+     */
+    public record Declared(String text, Set<String> pending) {}
 
     public record Sample(String text, Map<String, List<String>> samples, int records) {}
 

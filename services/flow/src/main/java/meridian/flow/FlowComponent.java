@@ -15,7 +15,9 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.component.application.ResourceType;
 import meridian.flow.command.FlowCommands;
+import meridian.flow.command.PipelineResource;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
 
@@ -74,6 +76,11 @@ public final class FlowComponent implements Component<FlowConfig> {
                 "/s",
                 Chart.Across.SUM,
                 new Chart.Reading.Now(Meters.of(FlowMetrics.INPUT_RATE), 1)));
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new PipelineResource());
     }
 
     @Override

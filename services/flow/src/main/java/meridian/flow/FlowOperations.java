@@ -3,6 +3,7 @@ package meridian.flow;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
@@ -23,12 +24,20 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         UserApi api = new UserApi(node);
         api.read(
                 FlowApi.CHECK,
-                (request, body) ->
-                        deployer.deploy(file(request, body.text(), body.cluster()), body, request.owner(), false));
+                (request, body) -> deployer.deploy(
+                        file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), false));
+        api.read(
+                FlowApi.PLAN,
+                (request, body) -> deployer.deploy(
+                        file(request, body.text(), ""),
+                        new FlowApi.Deploy(body.text(), "", false, false),
+                        request.owner(),
+                        body.pending(),
+                        false));
         api.audited(
                 FlowApi.RUN,
-                (request, body) ->
-                        deployer.deploy(file(request, body.text(), body.cluster()), body, request.owner(), true));
+                (request, body) -> deployer.deploy(
+                        file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), true));
         api.audited(FlowApi.PREVIEW, (request, body) -> deployer.preview(file(request, body.text(), ""), body));
         api.read(FlowApi.LIST, (request, _) -> statuses.list(request.user()));
         api.read(

@@ -66,19 +66,27 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
 
     /** What the pipeline names but does not exist, by the key of the file. */
     Map<String, String> missing(Pipeline pipeline, Set<String> topics) {
+        return missing(pipeline, topics, Set.of());
+    }
+
+    /** @param pending see {@link FlowApi.Declared} */
+    Map<String, String> missing(Pipeline pipeline, Set<String> topics, Set<String> pending) {
         Map<String, String> missing = new LinkedHashMap<>();
         for (Permissions.Need need : Permissions.of(pipeline)) {
             String name = need.name().split("/", 2)[0];
-            if (need.is(Permissions.TOPIC) && !topics.contains(name)) {
+            if (need.is(Permissions.TOPIC) && !topics.contains(name) && !pending.contains("topics/" + name)) {
                 missing.put(need.path(), "topic \"" + name + "\" does not exist");
             } else if (need.is(Permissions.FILES)
+                    && !pending.contains("buckets/" + name)
                     && (name.equals(Buckets.SYSTEM) || !buckets().exists(name))) {
                 missing.put(need.path(), "bucket \"" + name + "\" does not exist");
             }
         }
         pipeline.sources()
                 .forEach((name, source) -> (switch (source.input()) {
-                            case Input.Keys input -> keys.error(input.space(), true);
+                            case Input.Keys input ->
+                                keys.error(input.space(), true)
+                                        .filter(_ -> !pending.contains("spaces/" + input.space()));
                             case Input.Http http -> connectionError(http.connection(), each -> !each.isDatabase());
                             case Input.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
                             case Input.Capture capture ->
@@ -90,7 +98,9 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                         .ifPresent(error -> missing.put(Progress.source(name), error)));
         pipeline.sinks()
                 .forEach((name, sink) -> (switch (sink.output()) {
-                            case Output.Keys output -> keys.error(output.space(), false);
+                            case Output.Keys output ->
+                                keys.error(output.space(), false)
+                                        .filter(_ -> !pending.contains("spaces/" + output.space()));
                             case Output.Cache _ ->
                                 Optional.of("this node runs no cache")
                                         .filter(_ ->

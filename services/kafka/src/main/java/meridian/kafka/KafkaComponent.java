@@ -16,7 +16,9 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.component.application.ResourceType;
 import meridian.kafka.command.KafkaCommands;
+import meridian.kafka.command.TopicResource;
 import meridian.kafka.security.RoleAuthorizer;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
@@ -36,6 +38,11 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public KafkaComponentConfig configure(Fields section) {
         return KafkaComponentConfig.read(section);
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new TopicResource());
     }
 
     @Override

@@ -16,7 +16,9 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.component.application.ResourceType;
 import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.command.DatabaseResource;
 import meridian.postgres.command.LibpqVariables;
 import meridian.postgres.command.SqlCommands;
 import meridian.postgres.server.Login;
@@ -75,6 +77,11 @@ public final class PostgresComponent implements Component<PostgresConfig> {
     public List<Chart> charts() {
         return List.of(Chart.gauge(
                 "postgresConnections", "PostgreSQL connections", "", Meters.of("meridian.postgres.connections"), 1));
+    }
+
+    @Override
+    public Optional<ResourceType<?>> resourceType() {
+        return Optional.of(new DatabaseResource());
     }
 
     @Override

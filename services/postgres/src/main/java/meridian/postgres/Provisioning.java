@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates databases, empty or from a backup. It checks no permissions. */
 record Provisioning(Instances host, Frontend frontend) {
-    private static final Pattern NAME = Pattern.compile("(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}");
+    private static final Pattern NAME = Pattern.compile(SqlApi.NAME);
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian sql} and the console's page. */
 public final class SqlApi {
+    /** The regular expression for the names of databases. */
+    public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
+
     public static final ApiCall<Create, Boolean> CREATE = call("create", Create.class, Boolean.class);
     public static final ApiCall<Recover, Boolean> RESTORE = call("restore", Recover.class, Boolean.class);
     public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);

@@ -23,6 +23,7 @@ import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.cli.ConfigProblems;
+import meridian.cli.local.Installation;
 import meridian.command.Failure;
 import meridian.command.Screen;
 import meridian.component.ClientProtocol;
@@ -85,6 +86,9 @@ public final class DevCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", description = "More settings for the node.")
     private @Nullable Path config;
 
+    @Option(names = "--app", paramLabel = "FILE", description = "Apply this application file, without its placement.")
+    private @Nullable Path app;
+
     @Option(
             names = "--allow-insecure",
             description =
@@ -107,14 +111,16 @@ public final class DevCommand implements Callable<Integer> {
     private List<String> command = List.of();
 
     private final Map<ClientProtocol.DevOption, OptionSpec> protocolOptions = new HashMap<>();
+    private final Installation installation;
     private final List<Component<?>> components;
     private final Function<String, Optional<String>> environment;
     private final Screen screen;
     private final Disk disk;
 
     private DevCommand(
-            List<Component<?>> components, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
-        this.components = components;
+            Installation installation, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
+        this.installation = installation;
+        this.components = installation.components();
         this.environment = name -> environment.apply(name).filter(value -> !value.isEmpty());
         this.screen = screen;
         this.disk = disk;
@@ -122,8 +128,8 @@ public final class DevCommand implements Callable<Integer> {
 
     /** With the options that the protocols declare. */
     public static CommandLine create(
-            List<Component<?>> components, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
-        DevCommand dev = new DevCommand(components, environment, screen, disk);
+            Installation installation, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
+        DevCommand dev = new DevCommand(installation, environment, screen, disk);
         CommandLine line = new CommandLine(dev);
         dev.protocols().flatMap(protocol -> protocol.devOptions().stream()).forEach(option -> {
             OptionSpec spec = OptionSpec.builder("--" + option.name())
@@ -331,7 +337,14 @@ public final class DevCommand implements Callable<Integer> {
         node.openPorts()
                 .forEach(
                         port -> screen.remark("WARNING: " + port + " is open to other machines WITHOUT TLS OR LOGIN."));
-        return new DevRun(plan, command, screen).run(node, seeding, () -> announce(plan));
+        return new DevRun(plan, command, screen).run(node, seeding, () -> {
+            application().ifPresent(file -> file.apply(plan));
+            announce(plan);
+        });
+    }
+
+    private Optional<DevApplication> application() {
+        return Optional.ofNullable(app).map(file -> new DevApplication(file, installation, screen, disk));
     }
 
     private void requireOwnFolder(DevPlan plan) {
@@ -350,6 +363,7 @@ public final class DevCommand implements Callable<Integer> {
     private String configuration(DevPlan plan) throws IOException {
         ObjectMapper yaml = new YAMLMapper();
         ObjectNode file = plan.configuration(components);
+        application().filter(_ -> !plan.admin().isWildcard()).ifPresent(each -> each.configure(file));
         if (config != null
                 && yaml.readTree(Refusal.unlessReadable("--config", config, disk, Function.identity()))
                         instanceof ObjectNode more) {

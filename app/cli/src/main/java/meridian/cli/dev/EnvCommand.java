@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.base.Address;
+import meridian.cli.application.RoleResource;
 import meridian.command.DurationConverter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -16,7 +17,9 @@ import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
+import meridian.component.application.ApplicationApi;
 import meridian.protocol.CreateTokenRequest;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +50,12 @@ public final class EnvCommand implements Callable<Integer> {
             defaultValue = "12h")
     private String timeToLive = "";
 
+    @Option(
+            names = "--app",
+            paramLabel = "NAME",
+            description = "Create a token with only this application's permissions.")
+    private @Nullable String application;
+
     private final List<Component<?>> components;
     private final PasswordSource passwords;
     private final Screen screen;
@@ -62,7 +71,10 @@ public final class EnvCommand implements Callable<Integer> {
     public Integer call() {
         List<JsonNode> statuses = remote.localStatuses();
         List<Address> endpoints = remote.reachableEndpoints();
-        Optional<ClientProtocol.Login> login = login();
+        Optional<ClientProtocol.Login> login = application == null ? login() : loginOf(application);
+        // The operator's certificate would give the application the operator's permissions.
+        Optional<Remote.ClientTls> tls = remote.tls()
+                .map(own -> application == null ? own : new Remote.ClientTls(own.authorities(), null, null));
         Map<String, String> variables = new LinkedHashMap<>();
         for (Component<?> component : components) {
             component.protocol().ifPresent(protocol -> {
@@ -70,7 +82,7 @@ public final class EnvCommand implements Callable<Integer> {
                         .map(Address::connectable)
                         .toList();
                 if (!addresses.isEmpty()) {
-                    variables.putAll(protocol.variables(new ClientProtocol.Target(addresses, remote.tls(), login)));
+                    variables.putAll(protocol.variables(new ClientProtocol.Target(addresses, tls, login)));
                 }
             });
         }
@@ -99,6 +111,19 @@ public final class EnvCommand implements Callable<Integer> {
             throw new Failure("Name the user of " + PasswordSource.TOKEN + " with --user NAME.");
         }
         return remote.user().map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user))));
+    }
+
+    private Optional<ClientProtocol.Login> loginOf(String name) {
+        ApplicationApi.Inventory inventory = remote.with(cluster -> ApplicationApi.LIST.send(cluster, true));
+        if (inventory.find(name).isEmpty()) {
+            throw new Failure("There is no application \"" + name + "\".");
+        }
+        if (!inventory.accessControl()) {
+            screen.remark("Access control is off, so the application needs no token, and may do everything.");
+            return Optional.empty();
+        }
+        String user = RoleResource.accountOf(name);
+        return Optional.of(new ClientProtocol.Login(user, createToken(user)));
     }
 
     private String createToken(String user) {

@@ -85,19 +85,24 @@ public final class ConfigFile implements Fields {
 
     /** As above for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
     public static <T> T readUntrusted(String yaml, Part<T> part) {
+        parseUntrusted(yaml);
+        return read(yaml, Path.of(""), part);
+    }
+
+    static Node parseUntrusted(String yaml) {
         if (yaml.length() > UNTRUSTED_LENGTH_MAX) {
             throw invalid(null, "the file is larger than 64 KiB");
         }
-        parse(yaml);
+        Node root = parse(yaml);
         for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(yaml))) {
             if (event instanceof AliasEvent) {
                 throw invalid(event.getStartMark(), "YAML aliases are not supported");
             }
         }
-        return read(yaml, Path.of(""), part);
+        return root;
     }
 
-    private static InvalidConfigException invalid(@Nullable Mark mark, String message) {
+    static InvalidConfigException invalid(@Nullable Mark mark, String message) {
         return new InvalidConfigException(List.of(new Problem(line(mark), message)));
     }
 
@@ -338,7 +343,7 @@ public final class ConfigFile implements Fields {
         return mark == null ? 1 : mark.getLine() + 1;
     }
 
-    private static String shown(Node node) {
+    static String shown(Node node) {
         return node instanceof ScalarNode scalar
                 ? scalar.getValue()
                 : node.getNodeId() == NodeId.sequence ? "a list" : "a group of keys";

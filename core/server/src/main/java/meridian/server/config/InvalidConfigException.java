@@ -6,7 +6,7 @@ import java.util.List;
 public final class InvalidConfigException extends IllegalArgumentException {
     private final List<Problem> problems;
 
-    InvalidConfigException(List<Problem> problems) {
+    public InvalidConfigException(List<Problem> problems) {
         super(String.join("\n", problems.stream().map(Problem::toString).toList()));
         this.problems = List.copyOf(problems);
     }

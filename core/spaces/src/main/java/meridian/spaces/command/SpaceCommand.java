@@ -110,7 +110,7 @@ public abstract class SpaceCommand extends RemoteCommand {
                 .isPresent();
     }
 
-    private static SurveyResponse survey(ClusterConnection cluster) {
+    static SurveyResponse survey(ClusterConnection cluster) {
         return cluster.spaces().survey(SurveyRequest.getDefaultInstance());
     }
 
@@ -133,7 +133,7 @@ public abstract class SpaceCommand extends RemoteCommand {
                         .noneMatch(each -> each.getReady() && each.getRegion().isEmpty()));
     }
 
-    private static SpaceStatus find(ClusterConnection cluster, String name) {
+    static SpaceStatus find(ClusterConnection cluster, String name) {
         return survey(cluster).getSpacesList().stream()
                 .filter(each -> each.getName().equals(name))
                 .findFirst()
@@ -252,11 +252,16 @@ public abstract class SpaceCommand extends RemoteCommand {
                             .setKind(kind)
                             .setQuotaBytes((long) quota << 20)
                             .build());
-            show(created(await(
-                    cluster, survey -> created(survey).stream().anyMatch(space -> isServed(space, survey)))));
+            show(awaitServed(cluster, name));
         }
 
-        private List<SpaceStatus> created(SurveyResponse survey) {
+        static List<SpaceStatus> awaitServed(ClusterConnection cluster, String name) {
+            return named(
+                    name,
+                    await(cluster, survey -> named(name, survey).stream().anyMatch(space -> isServed(space, survey))));
+        }
+
+        private static List<SpaceStatus> named(String name, SurveyResponse survey) {
             return survey.getSpacesList().stream()
                     .filter(each -> each.getName().equals(name))
                     .toList();

@@ -29,6 +29,18 @@ public final class LaterFields {
 
     private LaterFields() {}
 
+    public static AuthUserAddRequest userWithoutPassword(String name) {
+        UnknownFieldSet options = UnknownFieldSet.newBuilder()
+                .mergeVarintField(USER_ADD_OPTIONS_NO_PASSWORD, 1)
+                .build();
+        return AuthUserAddRequest.newBuilder()
+                .setName(name)
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .mergeLengthDelimitedField(USER_ADD_OPTIONS, options.toByteString())
+                        .build())
+                .build();
+    }
+
     static long lease(Compare compare) {
         return number(compare, COMPARE_LEASE);
     }

@@ -28,7 +28,11 @@ final class FilesOptions {
     private final PasswordSource passwords;
 
     FilesOptions(CommandContext context) {
-        this.remote = context.remote();
+        this(context, context.remote());
+    }
+
+    FilesOptions(CommandContext context, Remote remote) {
+        this.remote = remote;
         this.passwords = context.passwords();
     }
 

@@ -36,13 +36,19 @@ public record Buckets(MetaStore meta) {
         return S3Error.NoSuchBucket.because("There is no such bucket.");
     }
 
+    public static Optional<String> nameError(String name) {
+        if (!NAME.matcher(name).matches()) {
+            return Optional.of("A bucket name has 3 to 63 lowercase letters, digits, dots and dashes.");
+        }
+        return FORBIDDEN.matcher(name).matches()
+                ? Optional.of("A bucket name must be a valid host name, and neither an IP address nor reserved by S3.")
+                : Optional.empty();
+    }
+
     public void create(Bucket bucket) {
-        S3Error.InvalidBucketName.unless(
-                NAME.matcher(bucket.name()).matches(),
-                "A bucket name has 3 to 63 lowercase letters, digits, dots and dashes.");
-        S3Error.InvalidBucketName.unless(
-                !FORBIDDEN.matcher(bucket.name()).matches(),
-                "A bucket name must be a valid host name, and neither an IP address nor reserved by S3.");
+        nameError(bucket.name()).ifPresent(error -> {
+            throw S3Error.InvalidBucketName.because(error);
+        });
         S3Error.TooManyBuckets.unless(all().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
         meta.update(txn -> {
             S3Error.BucketAlreadyOwnedByYou.unless(

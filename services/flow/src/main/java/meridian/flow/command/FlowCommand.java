@@ -23,7 +23,9 @@ abstract class FlowCommand extends RemoteCommand {
     }
 
     static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request) {
-        boolean plans = request instanceof FlowApi.Deploy || request instanceof FlowApi.Sample;
+        boolean plans = request instanceof FlowApi.Deploy
+                || request instanceof FlowApi.Sample
+                || request instanceof FlowApi.Declared;
         return call.send(plans ? new ClusterConnection(cluster.channel(), PLANNING_TIMEOUT) : cluster, request);
     }
 

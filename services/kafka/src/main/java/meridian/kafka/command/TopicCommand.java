@@ -168,16 +168,7 @@ abstract class TopicCommand extends AdminCommand {
         void run(Admin admin) {
             TopicDescription topic = KafkaOptions.get(
                     admin.describeTopics(List.of(name)).topicNameValues().get(name));
-            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
-            Map<String, String> own =
-                    KafkaOptions.get(admin.describeConfigs(List.of(resource))
-                                    .values()
-                                    .get(resource))
-                            .entries()
-                            .stream()
-                            .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
-                            .collect(Collectors.toMap(
-                                    ConfigEntry::name, ConfigEntry::value, (first, _) -> first, TreeMap::new));
+            Map<String, String> own = ownSettings(admin, name);
             switch (output) {
                 case json -> {
                     ObjectNode root = json(topic);
@@ -270,6 +261,17 @@ abstract class TopicCommand extends AdminCommand {
             KafkaOptions.get(admin.deleteTopics(List.of(name)).all());
             screen.remark("Deleted " + name + ".");
         }
+    }
+
+    /** Those that differ from the brokers' defaults. */
+    static Map<String, String> ownSettings(Admin admin, String topic) {
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return KafkaOptions.get(
+                        admin.describeConfigs(List.of(resource)).values().get(resource))
+                .entries()
+                .stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value, (first, _) -> first, TreeMap::new));
     }
 
     private static ObjectNode json(TopicDescription topic) {

@@ -1,0 +1,146 @@
+package meridian.cli.application;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.command.Json;
+import meridian.component.application.ApplicationApi.Application;
+import meridian.component.application.Declaration;
+import meridian.component.application.FileSection;
+import meridian.component.application.ResourceType;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
+
+/** Splits an application file into the declarations of its resources. */
+final class ApplicationFile {
+    private static final Kind<String> NAME =
+            Kind.of("a name of up to 26 lower-case letters, digits and dashes", "shop", text -> {
+                Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
+                return text;
+            });
+    private static final Set<String> PLACEMENT_KEYS = Set.of(Declaration.HOME, Declaration.SURVIVE, "regions");
+
+    private final Map<String, Object> content;
+    private final List<Site> sites;
+    private final boolean singleNode;
+    private final FileProblems problems;
+    private final Header header;
+    private final boolean hasValidHeader;
+
+    private record Header(String name, VoterPlacement placement) {
+        static Header read(Fields fields, List<ResourceType<?>> types) {
+            // Listed here so that a misspelled section gets a suggestion.
+            types.forEach(type -> fields.optional(type.section().key(), Kinds.TEXT, ""));
+            return new Header(
+                    fields.required("name", NAME, "The application's name."),
+                    new VoterPlacement(
+                            fields.required(Declaration.HOME, Kinds.NAME, "The region of its leaders and primaries."),
+                            fields.required(
+                                    Declaration.SURVIVE, Declaration.SURVIVAL, "The failure that it survives.")));
+        }
+    }
+
+    /** @param singleNode whether to ignore the file's placement */
+    ApplicationFile(String yaml, List<ResourceType<?>> types, List<Site> sites, boolean singleNode) {
+        YamlTree tree = new YamlTree(yaml);
+        this.content = tree.content();
+        this.sites = sites;
+        this.singleNode = singleNode;
+        this.problems = new FileProblems(tree);
+
+        Map<String, Object> top = tree.content();
+        types.forEach(type -> top.remove(type.section().key()));
+        String excerpt = YamlTree.write(top);
+        Header fallback = new Header(
+                String.valueOf(top.get("name")),
+                new VoterPlacement(sites.getFirst().region(), Survival.NONE));
+        Optional<Header> given = problems.attempt(
+                List.of(), excerpt, () -> ConfigFile.readUntrusted(excerpt, fields -> Header.read(fields, types)));
+        this.header = given.filter(_ -> !singleNode).orElse(fallback);
+        boolean homeExists = sites.stream().map(Site::region).anyMatch(header.placement.home()::equals);
+        header.placement
+                .lack(sites)
+                .ifPresent(lack -> problems.add(List.of(homeExists ? Declaration.SURVIVE : Declaration.HOME), lack));
+        this.hasValidHeader = problems.isEmpty();
+    }
+
+    static ObjectNode schema(List<ResourceType<?>> types) {
+        ObjectNode schema = Description.of(fields -> Header.read(fields, types), "Meridian application");
+        for (ResourceType<?> type : types) {
+            ObjectNode one = type.schema().without("$schema");
+            schema.withObjectProperty("properties")
+                    .set(
+                            type.section().key(),
+                            isSingle(type.section())
+                                    ? one
+                                    : Json.object().put("type", "object").set("additionalProperties", one));
+        }
+        return schema;
+    }
+
+    static boolean isSingle(FileSection section) {
+        return section.content() == FileSection.Content.SINGLE;
+    }
+
+    static List<String> path(FileSection section, String name) {
+        return isSingle(section) ? List.of(section.key()) : List.of(section.key(), name);
+    }
+
+    FileProblems problems() {
+        return problems;
+    }
+
+    /** Without it, comparing with the cluster would report misleading problems. */
+    boolean hasValidHeader() {
+        return hasValidHeader;
+    }
+
+    Application application(Set<String> resources) {
+        return new Application(
+                header.name,
+                header.placement.home(),
+                header.placement.survival().word(),
+                resources);
+    }
+
+    List<Declaration> declarations(FileSection section) {
+        Object value = content.get(section.key());
+        if (isSingle(section)) {
+            return value == null && !section.equals(RoleResource.SECTION)
+                    ? List.of()
+                    : List.of(declare(section, header.name, value));
+        }
+        return group(List.of(section.key()), value).entrySet().stream()
+                .map(each -> declare(section, each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private Declaration declare(FileSection section, String name, @Nullable Object value) {
+        Map<String, Object> settings = group(path(section, name), value);
+        if (singleNode) {
+            settings.keySet().removeAll(PLACEMENT_KEYS);
+        }
+        return new Declaration(name, settings, header.placement, sites);
+    }
+
+    private Map<String, Object> group(List<String> path, @Nullable Object value) {
+        Map<String, Object> group = new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((key, inner) -> group.put(key.toString(), inner));
+        } else if (value != null) {
+            problems.add(path, "expected a group of keys");
+        }
+        return group;
+    }
+}

@@ -1,0 +1,54 @@
+package meridian.cli.dev;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.cli.Cli;
+import meridian.cli.ConfigProblems;
+import meridian.cli.local.Installation;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import meridian.component.Component;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.YamlTree;
+
+/** The application file of {@code meridian dev --app}. */
+record DevApplication(Path file, Installation installation, Screen screen, Disk disk) {
+    /** Adds the settings that its sections need to the node's configuration. */
+    void configure(ObjectNode configuration) {
+        Set<String> sections = sections();
+        for (Component<?> component : installation.components()) {
+            component
+                    .resourceType()
+                    .filter(type -> sections.contains(type.section().key()))
+                    .ifPresent(type -> type.configureDev(configuration.withObjectProperty(component.name())));
+        }
+    }
+
+    private Set<String> sections() {
+        try {
+            return new YamlTree(Bytes.wrap(disk.read(file)).toUtf8()).content().keySet();
+        } catch (InvalidConfigException e) {
+            throw new Failure(ConfigProblems.describe(file, e), e);
+        }
+    }
+
+    /** Without the environment, whose credentials are for another cluster. */
+    void apply(DevPlan plan) {
+        String[] arguments = {
+            "apply", file.toString(), "--dev", "--data", plan.folder().toString()
+        };
+        Screen messages = new Screen(screen.err(), screen.err(), screen.command());
+        int code = Cli.commandLine(
+                        installation, messages, InputStream.nullInputStream(), disk, _ -> Optional.empty(), arguments)
+                .execute(arguments);
+        if (code != ExitCode.OK) {
+            throw new Failure("Failed to apply " + file + ".");
+        }
+    }
+}

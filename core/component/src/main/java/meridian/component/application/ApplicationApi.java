@@ -1,0 +1,50 @@
+package meridian.component.application;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.cluster.Site;
+import meridian.command.ApiCall;
+
+/** The record of which resources belong to which application. Only for root. */
+public final class ApplicationApi {
+    public static final String COMPONENT = "applications";
+    public static final ApiCall<Boolean, Inventory> LIST =
+            new ApiCall<>(COMPONENT, "list", Boolean.class, Inventory.class);
+
+    /** Adds resources to an application, unless another one has them. */
+    public static final ApiCall<Application, Boolean> CLAIM =
+            new ApiCall<>(COMPONENT, "claim", Application.class, Boolean.class);
+
+    /** Removes resources from an application. */
+    public static final ApiCall<Application, Boolean> RELEASE =
+            new ApiCall<>(COMPONENT, "release", Application.class, Boolean.class);
+
+    private ApplicationApi() {}
+
+    /** @param resources their {@link FileSection#id ids} */
+    public record Application(String name, String home, String survive, Set<String> resources) {
+        public Application with(Set<String> others) {
+            return new Application(name, home, survive, others);
+        }
+    }
+
+    /** @param sites of the members */
+    public record Inventory(List<Application> applications, List<Site> sites, boolean accessControl) {
+        public Optional<Application> find(String name) {
+            return applications.stream().filter(each -> each.name.equals(name)).findFirst();
+        }
+
+        public Set<String> resourcesOf(String name) {
+            return find(name).map(Application::resources).orElse(Set.of());
+        }
+
+        /** The application other than this one that has the resource. */
+        public Optional<String> otherOwner(String name, String resource) {
+            return applications.stream()
+                    .filter(each -> !each.name.equals(name) && each.resources.contains(resource))
+                    .map(Application::name)
+                    .findFirst();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package meridian.component.application;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A component's section of an application file. It runs in the command's process, and uses the component's API.
+ *
+ * <p>Errors are a {@link meridian.command.Failure} or an {@link IllegalArgumentException}, with one problem per line. A problem may
+ * begin with {@code line N:}, which refers to {@link Declaration#yaml}.
+ *
+ * @param <S> a resource's settings. Converted to JSON with keys in kebab case, they are what the file has
+ */
+public interface ResourceType<S> {
+    FileSection section();
+
+    /** Of one resource. */
+    ObjectNode schema();
+
+    S parse(Declaration declaration);
+
+    /** Of the resources in the cluster, without internal ones. */
+    Set<String> names(ApplyContext context);
+
+    /** The current settings of an existing resource. */
+    S get(ApplyContext context, String name);
+
+    /** The keys that cannot change once the resource exists. */
+    default Set<String> immutableKeys() {
+        return Set.of();
+    }
+
+    /** Finds the errors that need the cluster, before any resource is changed. */
+    default void check(ApplyContext context, String name, Optional<S> current, S wanted) {}
+
+    /** If it is interrupted, {@link #get} must differ from {@code wanted}, or the cluster must finish the change. */
+    void apply(ApplyContext context, String name, Optional<S> current, S wanted);
+
+    void delete(ApplyContext context, String name);
+
+    /** What the application's role may do with the resource, such as {@code readwrite topic orders}. */
+    default List<String> grants(String name) {
+        return List.of();
+    }
+
+    /** Adds what its resources need to the component's section of a development node that only this machine reaches. */
+    default void configureDev(ObjectNode section) {}
+}

@@ -1,0 +1,94 @@
+package meridian.server.config;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/** A YAML file as maps, lists and strings, for files that contain other files. Scalars keep their text: 1.10 does not become 1.1. */
+public final class YamlTree {
+    private final Map<List<String>, Integer> lines = new LinkedHashMap<>();
+    private final Map<String, Object> content;
+
+    /** @throws InvalidConfigException unless it is a group of keys, within the limits of {@link ConfigFile#readUntrusted} */
+    public YamlTree(String yaml) {
+        if (!(ConfigFile.parseUntrusted(yaml) instanceof MappingNode root)) {
+            throw ConfigFile.invalid(null, "expected a group of keys");
+        }
+        content = readGroup(List.of(), root);
+    }
+
+    /** A key without a value has the value null. */
+    public Map<String, Object> content() {
+        return new LinkedHashMap<>(content);
+    }
+
+    /** The line of a key or list index, or else of the nearest group that contains it. */
+    public int lineOf(List<String> path) {
+        return path.isEmpty() ? 1 : lines.getOrDefault(path, lineOf(path.subList(0, path.size() - 1)));
+    }
+
+    /** The last path that begins on or before this line. */
+    public List<String> pathAt(int line) {
+        return lines.keySet().stream().filter(path -> lineOf(path) <= line).reduce(List.of(), (_, last) -> last);
+    }
+
+    public static List<String> append(List<String> path, String key) {
+        return Stream.concat(path.stream(), Stream.of(key)).toList();
+    }
+
+    private Map<String, Object> readGroup(List<String> path, MappingNode mapping) {
+        Map<String, Object> group = new LinkedHashMap<>();
+        for (NodeTuple entry : mapping.getValue()) {
+            String key = ConfigFile.shown(entry.getKeyNode());
+            if (group.containsKey(key)) {
+                throw ConfigFile.invalid(entry.getKeyNode().getStartMark(), key + ": is set twice");
+            }
+            group.put(key, read(append(path, key), entry.getKeyNode(), entry.getValueNode()));
+        }
+        return group;
+    }
+
+    private @Nullable Object read(List<String> path, Node start, Node value) {
+        lines.put(path, start.getStartMark().getLine() + 1);
+        if (value instanceof MappingNode mapping) {
+            return readGroup(path, mapping);
+        }
+        if (value instanceof SequenceNode sequence) {
+            List<Object> list = new ArrayList<>();
+            sequence.getValue()
+                    .forEach(each -> list.add(read(append(path, Integer.toString(list.size())), each, each)));
+            return list;
+        }
+        return value.getTag().equals(Tag.NULL) ? null : ConfigFile.shown(value);
+    }
+
+    /** With one key per line. */
+    public static String write(Map<String, ?> content) {
+        DumperOptions options = new DumperOptions();
+        options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
+        options.setSplitLines(false);
+        Resolver onlyNull = new Resolver() {
+            @Override
+            protected void addImplicitResolvers() {
+                addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+                addImplicitResolver(Tag.NULL, EMPTY, null);
+            }
+        };
+        return new Yaml(new SafeConstructor(new LoaderOptions()), new Representer(options), options, onlyNull)
+                .dump(content);
+    }
+}

@@ -1,0 +1,76 @@
+package meridian.autoscale.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.autoscale.ScaleApi;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Target;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.component.application.ApplyContext;
+import meridian.component.application.Declaration;
+import meridian.component.application.EmbeddedFile;
+import meridian.component.application.FileSection;
+import meridian.component.application.ResourceType;
+
+/** The autoscaling targets of an application file. */
+public final class TargetResource implements ResourceType<EmbeddedFile> {
+    @Override
+    public FileSection section() {
+        return new FileSection("scale", "target", FileSection.Content.STATELESS);
+    }
+
+    @Override
+    public ObjectNode schema() {
+        return Declaration.withoutName(Target.schema());
+    }
+
+    @Override
+    public EmbeddedFile parse(Declaration declaration) {
+        EmbeddedFile file = EmbeddedFile.of(declaration);
+        boolean isProcess = Target.parse(file.text(declaration.name())).workload() instanceof ProcessSpec;
+        Stream<String> others = isProcess && declaration.inherited().survival() == Survival.REGION
+                ? declaration.sites().stream().map(Site::region).sorted()
+                : Stream.empty();
+        return file.withDefault(
+                "regions",
+                Stream.concat(Stream.of(declaration.inherited().home()), others)
+                        .distinct()
+                        .toList());
+    }
+
+    @Override
+    public Set<String> names(ApplyContext context) {
+        return Stream.of(ScaleApi.LIST.send(context.cluster(), true))
+                .map(ScaleApi.Status::name)
+                .collect(Collectors.toSet());
+    }
+
+    @Override
+    public EmbeddedFile get(ApplyContext context, String name) {
+        return EmbeddedFile.parse(ScaleApi.FILE.send(context.cluster(), name));
+    }
+
+    @Override
+    public void check(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
+        ScaleApi.CHECK.send(context.cluster(), wanted.text(name));
+    }
+
+    @Override
+    public void apply(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
+        ScaleApi.APPLY.send(context.cluster(), wanted.text(name));
+    }
+
+    @Override
+    public void delete(ApplyContext context, String name) {
+        ScaleApi.DELETE.send(context.cluster(), name);
+    }
+
+    @Override
+    public void configureDev(ObjectNode section) {
+        section.withObjectProperty("process").put("enabled", true);
+    }
+}

@@ -1,0 +1,50 @@
+package meridian.edge;
+
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import meridian.component.application.Declaration;
+import meridian.edge.route.RouteConfig;
+import meridian.edge.service.ServiceConfig;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Fields;
+
+/** The part of a gateway's configuration that an application file contributes. */
+record GatewayFragment(
+        Map<String, GatewayListenerConfig> listeners, Map<String, ServiceConfig> services, List<RouteConfig> routes) {
+    static GatewayFragment read(Fields fields) {
+        return new GatewayFragment(
+                fields.named("listeners", GatewayListenerConfig::read, "Listeners, by names of your choice."),
+                fields.named("services", ServiceConfig::read, "Services by name; routes refer to them."),
+                fields.groups("routes", RouteConfig::read, "Routes; the first match wins."));
+    }
+
+    /**
+     * @param fragments their routes come first, in this order
+     * @throws IllegalArgumentException if a text is invalid, or two define the same name
+     */
+    static GatewayConfig merge(String base, Collection<String> fragments, Path folder) {
+        GatewayFragment all = fragments.stream()
+                .map(text -> ConfigFile.read(text, folder, GatewayFragment::read))
+                .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
+        GatewayConfig own = ConfigFile.read(base, folder, GatewayConfig::read);
+        return own.with(all.plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+    }
+
+    private GatewayFragment plus(GatewayFragment other) {
+        return new GatewayFragment(
+                union("listener", listeners, other.listeners),
+                union("service", services, other.services),
+                Stream.concat(routes.stream(), other.routes.stream()).toList());
+    }
+
+    private static <T> Map<String, T> union(String noun, Map<String, T> first, Map<String, T> second) {
+        Map<String, T> both = new LinkedHashMap<>(first);
+        second.forEach((name, value) ->
+                Declaration.require(both.put(name, value) == null, "the gateway already has a " + noun + " " + name));
+        return both;
+    }
+}
