@@ -14,6 +14,8 @@ import meridian.cli.application.ExportCommand;
 import meridian.cli.certificate.CertCommand;
 import meridian.cli.dev.DevCommand;
 import meridian.cli.dev.EnvCommand;
+import meridian.cli.join.InviteCommand;
+import meridian.cli.join.JoinCommand;
 import meridian.cli.local.DownCommand;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalNodesOptions;
@@ -107,6 +109,7 @@ final class Commands implements CommandContext {
                         }),
                         CommandEntry.of("doctor", () -> new DoctorCommand(remote(), screen)),
                         CommandEntry.group("member", "Manages cluster members.", this::members),
+                        CommandEntry.of("join", () -> new JoinCommand(components, screen, disk)),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
                 List.of(
@@ -187,6 +190,7 @@ final class Commands implements CommandContext {
         return List.of(
                 CommandEntry.of("list", () -> new MemberCommand.ListMembers(remote(), screen)),
                 CommandEntry.of("add", () -> new MemberCommand.Add(remote(), screen)),
+                CommandEntry.of("invite", () -> new InviteCommand(remote(), components, screen, disk)),
                 CommandEntry.of("remove", () -> new MemberCommand.Remove(remote(), screen)),
                 CommandEntry.of("promote", () -> new MemberCommand.Promote(remote(), screen)));
     }

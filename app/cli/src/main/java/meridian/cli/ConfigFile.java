@@ -15,7 +15,11 @@ public record ConfigFile(Path path, String yaml, NodeConfig config) {
         if (!disk.exists(path)) {
             throw new Failure("There is no configuration file " + path + ".");
         }
-        String yaml = new String(disk.read(path), StandardCharsets.UTF_8);
+        return parse(path, new String(disk.read(path), StandardCharsets.UTF_8), components);
+    }
+
+    /** For a file that need not exist yet. */
+    public static ConfigFile parse(Path path, String yaml, List<Component<?>> components) {
         try {
             return new ConfigFile(path, yaml, NodeConfig.read(yaml, path.resolveSibling(""), components));
         } catch (InvalidConfigException e) {

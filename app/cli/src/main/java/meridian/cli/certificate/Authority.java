@@ -9,6 +9,7 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
@@ -38,7 +39,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A private certificate authority: two PEM files, and the certificates it signs. */
-record Authority(X509Certificate certificate, PrivateKey key) {
+public record Authority(X509Certificate certificate, PrivateKey key) {
     private static final Duration OWN_LIFE = Duration.ofDays(3650);
     private static final Duration LIFE = Duration.ofDays(825);
 
@@ -63,9 +64,9 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    static Authority create(String name) {
+    public static Authority create(String name) {
         KeyPair keys = newKeys();
-        X509v3CertificateBuilder builder = builder(name, keys, name, OWN_LIFE);
+        X509v3CertificateBuilder builder = builder(name, keys.getPublic(), name, OWN_LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -96,7 +97,11 @@ record Authority(X509Certificate certificate, PrivateKey key) {
     /** Generates and writes a key and a certificate. */
     void issue(Path folder, String file, String name, List<GeneralName> hosts, Purpose purpose, Disk disk) {
         KeyPair keys = newKeys();
-        X509v3CertificateBuilder builder = builder(commonName(), keys, name, LIFE);
+        write(folder, file, certify(keys.getPublic(), name, hosts, purpose), keys.getPrivate(), disk);
+    }
+
+    X509Certificate certify(PublicKey subjectKey, String name, List<GeneralName> hosts, Purpose purpose) {
+        X509v3CertificateBuilder builder = builder(commonName(), subjectKey, name, LIFE);
         try {
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                     .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
@@ -108,14 +113,14 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         } catch (CertIOException e) {
             throw new Failure("The names " + hosts + " do not fit into a certificate: " + e.getMessage(), e);
         }
-        write(folder, file, sign(builder, key), keys.getPrivate(), disk);
+        return sign(builder, key);
     }
 
     private String commonName() {
         return certificate.getSubjectX500Principal().getName().replaceFirst("^CN=", "");
     }
 
-    private static KeyPair newKeys() {
+    public static KeyPair newKeys() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -125,7 +130,8 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    private static X509v3CertificateBuilder builder(String issuer, KeyPair keys, String subject, Duration life) {
+    private static X509v3CertificateBuilder builder(
+            String issuer, PublicKey subjectKey, String subject, Duration life) {
         Instant now = Instant.ofEpochMilli(Machine.clock().unixMillis());
         BigInteger serial =
                 BigInteger.valueOf(Machine.randomness().nextLong() >>> 1).add(BigInteger.ONE);
@@ -135,7 +141,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
                 Date.from(now.minus(HEAD_START)),
                 Date.from(now.plus(life)),
                 new X500NameBuilder().addRDN(BCStyle.CN, subject).build(),
-                keys.getPublic());
+                subjectKey);
     }
 
     private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key) {
@@ -148,12 +154,20 @@ record Authority(X509Certificate certificate, PrivateKey key) {
     }
 
     private static void write(Path folder, String name, X509Certificate certificate, PrivateKey key, Disk disk) {
+        Path keyFile = folder.resolve(name + ".key");
+        disk.replace(keyFile, pem(key));
+        // The folder is owner-only, but the key may be copied to a node's machine with its permissions.
+        disk.hide(keyFile);
+        disk.replace(folder.resolve(name + ".crt"), pem(certificate));
+    }
+
+    public static byte[] pem(PrivateKey key) {
+        return wrap("PRIVATE KEY", key.getEncoded());
+    }
+
+    static byte[] pem(X509Certificate certificate) {
         try {
-            Path keyFile = folder.resolve(name + ".key");
-            disk.replace(keyFile, wrap("PRIVATE KEY", key.getEncoded()));
-            // The folder is owner-only, but the key may be copied to a node's machine with its permissions.
-            disk.hide(keyFile);
-            disk.replace(folder.resolve(name + ".crt"), wrap("CERTIFICATE", certificate.getEncoded()));
+            return wrap("CERTIFICATE", certificate.getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a newly issued certificate is encodable", e);
         }

@@ -1,8 +1,10 @@
 package meridian.cli.certificate;
 
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import meridian.base.Disk;
 import meridian.command.Failure;
@@ -68,10 +70,21 @@ public record Certificates(Path folder, Disk disk) {
 
     /** @param hosts names and addresses under which clients reach the node, besides this machine's own */
     public void issueNode(String id, List<String> hosts) {
+        authority(NODES).issue(folder, id, id, names(id, hosts), Authority.Purpose.NODE, disk);
+    }
+
+    /** Reads the CA, and returns a function from a node's own public key to its certificate in PEM. */
+    public Function<PublicKey, byte[]> nodeSigner(String id, List<String> hosts) {
+        Authority authority = authority(NODES);
+        List<GeneralName> names = names(id, hosts);
+        return key -> Authority.pem(authority.certify(key, id, names, Authority.Purpose.NODE));
+    }
+
+    private static List<GeneralName> names(String id, List<String> hosts) {
         List<GeneralName> names = new ArrayList<>(List.of(new GeneralName(GeneralName.dNSName, require(id))));
         HERE.forEach(host -> names.add(name(host)));
         hosts.forEach(host -> names.add(name(host)));
-        authority(NODES).issue(folder, id, id, names, Authority.Purpose.NODE, disk);
+        return names;
     }
 
     void issueClient(String name) {

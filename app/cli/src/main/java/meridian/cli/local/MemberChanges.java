@@ -25,7 +25,7 @@ public record MemberChanges(ClusterConnection cluster, Screen screen) {
                 .getMembersList();
     }
 
-    Optional<Member> at(String peer) {
+    public Optional<Member> at(String peer) {
         return list().stream()
                 .filter(member -> member.getPeerURLsList().stream().anyMatch(url -> url.endsWith("//" + peer)))
                 .findFirst();

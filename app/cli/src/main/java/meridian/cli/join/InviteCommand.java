@@ -1,0 +1,188 @@
+package meridian.cli.join;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.etcd.jetcd.api.Member;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.cli.ConfigFile;
+import meridian.cli.certificate.Certificates;
+import meridian.cli.local.MemberChanges;
+import meridian.command.DurationConverter;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Json;
+import meridian.command.Remote;
+import meridian.command.Screen;
+import meridian.component.Component;
+import meridian.node.NodeConfig;
+import meridian.server.TlsFiles;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "invite",
+        description = "Prints a single-use token for `meridian join`, and waits for the new node.",
+        footer = {
+            "",
+            "Run it where the CA's key is. Stopping it revokes the token.",
+            "",
+            "Examples:",
+            "  meridian member invite n4 --pki pki --hosts 10.0.0.4 --region us --zone us-1"
+        })
+public final class InviteCommand implements Callable<Integer> {
+    private static final int PORT = 2382;
+
+    @Mixin
+    private final Remote remote;
+
+    @Parameters(paramLabel = "ID", description = "The new node's id.")
+    private String id = "";
+
+    @Option(names = "--pki", required = true, paramLabel = "DIR", description = "The --data folder of `cert init`.")
+    private Path pki = Path.of("");
+
+    @Option(
+            names = "--template",
+            paramLabel = "FILE",
+            description = "An existing node's configuration (default: ${DEFAULT-VALUE}).")
+    private Path templateFile = JoinCommand.CONFIG_DEFAULT;
+
+    @Option(
+            names = "--hosts",
+            paramLabel = "HOST",
+            split = ",",
+            description = "Its host names and addresses; other nodes use the first (default: its id).")
+    private List<String> hosts = List.of();
+
+    @Option(names = "--region", paramLabel = "NAME", description = "Its region (default: the template's).")
+    private Optional<String> region = Optional.empty();
+
+    @Option(
+            names = "--zone",
+            paramLabel = "NAME",
+            description = "Its zone (default: the template's, or its id if zones are named after nodes).")
+    private Optional<String> zone = Optional.empty();
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST[:PORT]",
+            description = "Where it reaches this command (default: this machine's name, port " + PORT + ").")
+    private @Nullable String address;
+
+    @Option(names = "--ttl", paramLabel = "TIME", description = "The token's lifetime (default: ${DEFAULT-VALUE}).")
+    private String ttl = "15m";
+
+    private final List<Component<?>> components;
+    private final Screen screen;
+    private final Disk disk;
+
+    public InviteCommand(Remote remote, List<Component<?>> components, Screen screen, Disk disk) {
+        this.remote = remote;
+        this.components = components;
+        this.screen = screen;
+        this.disk = disk;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Duration timeToLive = DurationConverter.parse(ttl)
+                .orElseThrow(() -> new Failure("--ttl: '" + ttl + "' is not a duration such as 15m."));
+        Certificates certificates = Certificates.in(pki, disk);
+        Function<PublicKey, byte[]> signer = certificates.nodeSigner(id, hosts);
+        Map<String, String> authorities = Stream.of(certificates.nodesAuthority(), certificates.clientsAuthority())
+                .collect(Collectors.toMap(file -> String.valueOf(file.getFileName()), this::read));
+        NewNode node = newNode(template(certificates));
+        List<Member> members = remote.with(session -> new MemberChanges(session, screen).list());
+        if (members.stream().anyMatch(member -> member.getName().equals(id))) {
+            throw new Failure(id + " is a member already: choose another id, or remove it first.");
+        }
+        String yaml = node.configuration(members, authorities.keySet());
+        ConfigFile checked = ConfigFile.parse(Path.of(id + ".yaml"), yaml, components);
+        if (checked.config().cluster().members().stream()
+                .anyMatch(member -> member.peer().equals(node.peer()))) {
+            throw new Failure("Another member has the address " + node.peer() + ": correct --hosts.");
+        }
+
+        Function<PublicKey, JsonNode> admission = key -> {
+            ObjectNode issued = Json.object()
+                    .put(node.certificateFile(), Bytes.wrap(signer.apply(key)).toUtf8());
+            authorities.forEach(issued::put);
+            return remote.with(session -> {
+                addIfAbsent(new MemberChanges(session, screen), node.peer().toString());
+                return issued;
+            });
+        };
+        try (Invitation invitation = new Invitation(ownAddress(), yaml, admission)) {
+            screen.remark("Inviting %s to region %s, zone %s. Run this on %s within %s:"
+                    .formatted(id, node.region(), node.zone(), node.host(), ttl));
+            screen.print("meridian join " + invitation.token().encode());
+            screen.remark("Sent the certificate to "
+                    + invitation.serve(timeToLive).getHostAddress() + ". " + id + " joins when it starts.");
+        }
+        return ExitCode.OK;
+    }
+
+    private NodeConfig template(Certificates certificates) {
+        NodeConfig template =
+                ConfigFile.read(templateFile.toAbsolutePath(), components, disk).config();
+        Path trusted = template.peer()
+                .port()
+                .tls()
+                .flatMap(TlsFiles::authorities)
+                .orElseThrow(
+                        () -> new Failure(templateFile + " has no peer.tls, which nodes on several machines need."));
+        // A template that was copied from another machine comes without its CA file.
+        if (disk.exists(trusted)
+                && !read(trusted).contains(read(certificates.nodesAuthority()).strip())) {
+            throw new Failure("The CA in " + pki + " is not in " + trusted + ": correct --pki.");
+        }
+        return template;
+    }
+
+    private NewNode newNode(NodeConfig template) {
+        NodeConfig.Self existing = template.node();
+        return new NewNode(
+                template,
+                id,
+                hosts.isEmpty() ? id : hosts.getFirst(),
+                region.orElse(existing.region()),
+                zone.orElse(existing.zone().equals(existing.id().name()) ? id : existing.zone()));
+    }
+
+    /** An interrupted join may have added it. */
+    private static void addIfAbsent(MemberChanges members, String peer) {
+        if (members.at(peer).isEmpty()) {
+            members.add(peer, false);
+        }
+    }
+
+    private Address ownAddress() {
+        try {
+            return Address.parse(address == null ? InetAddress.getLocalHost().getHostName() : address, PORT);
+        } catch (UnknownHostException | IllegalArgumentException e) {
+            throw new Failure("Give this machine's --address: " + e.getMessage(), e);
+        }
+    }
+
+    private String read(Path file) {
+        return Bytes.wrap(disk.read(file)).toUtf8();
+    }
+}
