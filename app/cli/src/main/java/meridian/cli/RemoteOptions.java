@@ -186,8 +186,8 @@ final class RemoteOptions implements Remote {
         return user == null ? passwords.token().map(session::with).orElse(session) : session.as(user, password(user));
     }
 
-    /** Prompts only once, however often the command connects. */
-    private synchronized String password(String name) {
+    @Override
+    public synchronized String password(String name) {
         if (password == null) {
             password = passwords.own(name);
         }

@@ -131,11 +131,27 @@ class ApplyTest {
     }
 
     @Test
-    void half_created_resources_are_completed() {
+    void a_space_cannot_take_the_port_of_a_component() {
+        String clash = file("clash", "spaces: {clash: {port: " + cluster.port(0, "files") + "}}");
+        assertThat(commands.fails("apply " + clash)).contains("line 4", "is in use");
+    }
+
+    @Test
+    void an_account_with_permissions_beyond_the_file_is_refused() {
+        String wide = file("wide", "");
+        List.of("apply " + wide, "role add wider", "user grant app-wide wider").forEach(commands::done);
+        assertThat(commands.fails("env --app wide")).contains("has other roles");
+        List.of("role delete wider", "role grant app-wide read secret").forEach(commands::done);
+        assertThat(commands.fails("diff " + wide)).contains("has grants on keys");
+    }
+
+    @Test
+    void existing_resources_with_other_settings_are_adopted_only_on_request() {
         commands.done("files mb s3://half");
         commands.done("role add app-half");
         String half = file("half", "buckets: {half: {versioning: true}}");
-        assertThat(commands.done("apply " + half)).contains("Updated bucket", "Created role");
+        assertThat(commands.fails("apply " + half)).contains("bucket \"half\" with other settings");
+        assertThat(commands.done("apply --overwrite " + half)).contains("Updated bucket", "Created role");
         assertThat(commands.done("diff " + half)).isEmpty();
     }
 

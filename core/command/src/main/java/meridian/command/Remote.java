@@ -28,6 +28,9 @@ public interface Remote {
     /** A token for other protocols: from a new login of the configured user, or from the environment. */
     Optional<String> token();
 
+    /** Prompts only once, however often the command connects. */
+    String password(String user);
+
     /** The selected space. */
     Optional<String> space();
 

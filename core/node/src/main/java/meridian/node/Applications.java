@@ -1,5 +1,7 @@
 package meridian.node;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,6 +33,14 @@ final class Applications {
         api.read(ApplicationApi.LIST, (request, _) -> {
             request.requireRoot("");
             return inventory(row.get());
+        });
+        api.local(ApplicationApi.PORT_IS_FREE, (request, port) -> {
+            request.requireRoot("");
+            try (ServerSocket _ = new ServerSocket(port)) {
+                return true;
+            } catch (IOException _) {
+                return false;
+            }
         });
         api.audited(ApplicationApi.CLAIM, (request, application) -> change(request, application, Set::addAll));
         api.audited(ApplicationApi.RELEASE, (request, application) -> change(request, application, Set::removeAll));

@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Set;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
+import meridian.command.Failure;
 import meridian.component.Component;
+import meridian.component.Formats;
 import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplyContext;
 import picocli.CommandLine.Command;
@@ -24,6 +26,9 @@ public final class ApplyCommand extends ApplicationCommand {
     @Option(names = "--delete-data", description = "Also delete resources with data that the file no longer has.")
     private boolean deleteData;
 
+    @Option(names = "--overwrite", description = "Also adopt existing resources whose settings differ from the file.")
+    private boolean overwrite;
+
     @Option(names = "--dev", description = "Ignore the file's placement, for the node of `meridian dev`.")
     private boolean singleNode;
 
@@ -34,6 +39,15 @@ public final class ApplyCommand extends ApplicationCommand {
     @Override
     protected void run(ClusterConnection cluster) {
         ApplyPlan plan = plan(cluster, file, singleNode);
+        List<String> differing = plan.changes().stream()
+                .filter(change -> plan.adopts(change) && change.isNeeded())
+                .map(ResourceChange::label)
+                .toList();
+        if (!differing.isEmpty() && !overwrite) {
+            throw new Failure(
+                    "The cluster already has " + Formats.list(differing)
+                            + " with other settings. See them with diff, then correct the file or add --overwrite. Nothing was changed.");
+        }
         // Claimed before they are created and released after they are deleted, so that an interruption leaves no
         // orphan.
         ApplicationApi.CLAIM.send(cluster, plan.application());

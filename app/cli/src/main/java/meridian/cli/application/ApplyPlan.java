@@ -47,6 +47,7 @@ final class ApplyPlan {
         this.application = file.application(ids);
         sections.forEach(this::compare);
         file.problems().throwIfAny();
+        RoleResource.requireNoOtherPermissions(context.cluster(), application.name());
     }
 
     Application application() {

@@ -2,6 +2,7 @@ package meridian.cli.application;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.api.AuthRoleAddRequest;
+import io.etcd.jetcd.api.AuthRoleGetRequest;
 import io.etcd.jetcd.api.AuthRoleListRequest;
 import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
@@ -18,6 +19,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
+import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.component.Component;
 import meridian.component.ResourceKinds;
@@ -119,15 +121,40 @@ public final class RoleResource implements ResourceType<RoleResource.Spec> {
     public Set<String> names(ApplyContext context) {
         return users(context.cluster()).stream()
                 .filter(user -> user.startsWith(PREFIX)
-                        && context.cluster()
-                                .accounts()
-                                .userGet(AuthUserGetRequest.newBuilder()
-                                        .setName(user)
-                                        .build())
-                                .getRolesList()
-                                .contains(user))
+                        && rolesOf(context.cluster(), user).contains(user))
                 .map(user -> user.substring(PREFIX.length()))
                 .collect(Collectors.toSet());
+    }
+
+    /** Refuses permissions that a file can neither show nor revoke. */
+    public static void requireNoOtherPermissions(ClusterConnection cluster, String application) {
+        String account = accountOf(application);
+        if (users(cluster).contains(account)
+                && !rolesOf(cluster, account).stream().allMatch(account::equals)) {
+            throw new Failure("User " + account + " has other roles than its own: revoke them.");
+        }
+        if (roleExists(cluster, account)
+                && cluster.accounts()
+                                .roleGet(AuthRoleGetRequest.newBuilder()
+                                        .setRole(account)
+                                        .build())
+                                .getPermCount()
+                        > 0) {
+            throw new Failure("Role " + account + " has grants on keys of the default space: revoke them.");
+        }
+    }
+
+    private static List<String> rolesOf(ClusterConnection cluster, String user) {
+        return cluster.accounts()
+                .userGet(AuthUserGetRequest.newBuilder().setName(user).build())
+                .getRolesList();
+    }
+
+    private static boolean roleExists(ClusterConnection cluster, String role) {
+        return cluster.accounts()
+                .roleList(AuthRoleListRequest.getDefaultInstance())
+                .getRolesList()
+                .contains(role);
     }
 
     private static List<String> users(ClusterConnection cluster) {
@@ -162,10 +189,7 @@ public final class RoleResource implements ResourceType<RoleResource.Spec> {
     public void apply(ApplyContext context, String name, Optional<Spec> current, Spec wanted) {
         ClusterConnection cluster = context.cluster();
         String account = accountOf(name);
-        if (!cluster.accounts()
-                .roleList(AuthRoleListRequest.getDefaultInstance())
-                .getRolesList()
-                .contains(account)) {
+        if (!roleExists(cluster, account)) {
             cluster.accounts()
                     .roleAdd(AuthRoleAddRequest.newBuilder().setName(account).build());
         }

@@ -114,7 +114,11 @@ public final class EnvCommand implements Callable<Integer> {
     }
 
     private Optional<ClientProtocol.Login> loginOf(String name) {
-        ApplicationApi.Inventory inventory = remote.with(cluster -> ApplicationApi.LIST.send(cluster, true));
+        ApplicationApi.Inventory inventory = remote.with(cluster -> {
+            ApplicationApi.Inventory all = ApplicationApi.LIST.send(cluster, true);
+            RoleResource.requireNoOtherPermissions(cluster, name);
+            return all;
+        });
         if (inventory.find(name).isEmpty()) {
             throw new Failure("There is no application \"" + name + "\".");
         }

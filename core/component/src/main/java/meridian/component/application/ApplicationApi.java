@@ -20,6 +20,10 @@ public final class ApplicationApi {
     public static final ApiCall<Application, Boolean> RELEASE =
             new ApiCall<>(COMPONENT, "release", Application.class, Boolean.class);
 
+    /** Whether the responding node could listen on this TCP port. */
+    public static final ApiCall<Integer, Boolean> PORT_IS_FREE =
+            new ApiCall<>(COMPONENT, "port-is-free", Integer.class, Boolean.class);
+
     private ApplicationApi() {}
 
     /** @param resources their {@link FileSection#id ids} */

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ClusterConnection;
+import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.FileSection;
@@ -109,10 +110,9 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
                         old.home.equals(wanted.home), "a Paxos space cannot move: give it home: " + old.home));
         Declaration.require(
                 wanted.port == 0
-                        || SpaceCommand.survey(context.cluster()).getSpacesList().stream()
-                                .noneMatch(other -> other.getBasePort() == wanted.port
-                                        && !other.getName().equals(name)),
-                "another space has port " + wanted.port);
+                        || current.isPresent()
+                        || ApplicationApi.PORT_IS_FREE.send(context.cluster(), wanted.port),
+                "port " + wanted.port + " is in use");
     }
 
     @Override

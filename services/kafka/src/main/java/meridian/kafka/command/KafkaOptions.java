@@ -60,7 +60,7 @@ final class KafkaOptions {
             }
         });
         user.ifPresent(name -> {
-            String secret = passwords.token().orElseGet(() -> passwords.own(name));
+            String secret = passwords.token().orElseGet(() -> remote.password(name));
             settings.put("sasl.mechanism", "PLAIN");
             settings.put(
                     "sasl.jaas.config",
