@@ -15,6 +15,7 @@ import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.component.ComponentStatus;
+import meridian.component.ImpactReport;
 import meridian.component.Problem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,13 +86,24 @@ final class DoctorCommand implements Callable<Integer> {
 
     /** The console's problems, worst first; then client-side checks, and checks that a test cluster may ignore. */
     private List<Problem> examine() {
-        JsonNode cluster;
         try {
-            cluster = remote.with(ClusterConnection::inspect);
+            return remote.with(this::examine);
         } catch (Failure e) {
             return List.of(Problem.critical("The cluster cannot be queried", String.valueOf(e.getMessage()))
                     .with("journalctl -u meridian -n 20", "if a node does not start; the end of its log shows why"));
         }
+    }
+
+    private List<Problem> examine(ClusterConnection connection) {
+        JsonNode cluster = connection.inspect();
+        List<String> regions = cluster.path("nodes")
+                .valueStream()
+                .map(node -> node.path("region").asText())
+                .filter(region -> !region.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
+        ImpactReport impact = ImpactReport.fetch(connection, regions);
         List<JsonNode> up = cluster.path("nodes")
                 .valueStream()
                 .filter(node -> node.has("members"))
@@ -104,7 +116,8 @@ final class DoctorCommand implements Callable<Integer> {
         return Stream.of(
                         cluster.path("problems").valueStream().map(Problem::parse),
                         up.stream().flatMap(DoctorCommand::ports),
-                        up.stream().limit(1).flatMap(DoctorCommand::voters))
+                        up.stream().limit(1).flatMap(DoctorCommand::voters),
+                        regions.stream().flatMap(region -> new RegionAdvice(impact, region).problems()))
                 .flatMap(each -> each)
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList();

@@ -7,6 +7,7 @@ import { type Column, Table } from "../pieces/table";
 import { place } from "../place";
 import { bytes, count, duration, exactly, several, when } from "../text";
 import { type Effect, type Region, regionsOf, without } from "../topology";
+import { RegionImpact } from "./impact";
 import { RegionMap } from "./map";
 import { RoundTrips } from "./roundtrips";
 import { Shards } from "./shards";
@@ -27,6 +28,7 @@ export function Regions() {
       <Loss whole={whole} spaces={spaces} units={units} what={what} />
       <div class="grid">
         <RegionMap whole={whole} regions={regions} />
+        {regions.length > 1 && <RegionImpact />}
         {spaces.length > 1 && <Spaces spaces={spaces} />}
         {spaces.map((space) => space.kind === "paxos" && <PaxosSpace key={space.name} space={space} />)}
         {spaces.map((space) => space.shards.length > 0 && <Shards key={space.name} name={space.name} shards={space.shards} />)}
@@ -57,7 +59,7 @@ function Loss({ whole, units, what, spaces }: LossProps & { spaces: Space[] }) {
   const names = fatal.map((unit) => unit.name);
   const title =
     fatal.length === 0
-      ? `The cluster tolerates the loss of any one ${what}.`
+      ? `The default space tolerates the loss of any one ${what}.`
       : fatal.length > 2
         ? `Losing any of ${fatal.length} ${what}s now would stop writes.`
         : `Losing ${names.join(" or ")} now would stop writes.`;

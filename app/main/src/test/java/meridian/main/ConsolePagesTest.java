@@ -129,6 +129,8 @@ class ConsolePagesTest {
         keep("overview");
         open("regions");
         browser.await("document.querySelector('table.mx')?.innerText.includes('stopped')");
+        browser.awaitText("writes need 2 of 3 voters, with 1 left");
+        keep("regions");
     }
 
     @Test

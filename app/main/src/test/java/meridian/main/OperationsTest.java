@@ -15,6 +15,8 @@ import meridian.cli.certificate.Certificates;
 import meridian.cli.local.ClusterPlan;
 import meridian.command.ExitCode;
 import meridian.command.Json;
+import meridian.component.ImpactReport;
+import meridian.server.Refusal;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
@@ -97,6 +99,13 @@ class OperationsTest {
             assertThat(commands.done("status --wait 60" + remote)).containsPattern("n3 +ap +(follower|leader)");
             commands.until("doctor", "There is no backup");
             commands.until("upgrade check", "Go ahead");
+
+            // As an older node does.
+            cluster.node(0).operations().handle(ImpactReport.CALL.operation(), _ -> {
+                throw new Refusal("no such operation");
+            });
+            assertThat(commands.done("region list" + remote)).containsPattern("us +all resources +unknown +unknown");
+            assertThat(commands.done("doctor" + remote)).contains("Unknown: all resources.");
 
             cluster.stop(2);
             commands.until("status" + remote, "n3 .* down");

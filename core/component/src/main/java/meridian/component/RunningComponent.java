@@ -43,6 +43,14 @@ public interface RunningComponent extends AutoCloseable {
         return List.of();
     }
 
+    /**
+     * Its resources, with their current replicas. Called on one node when a user asks, and interrupted after a few
+     * seconds. It must not start an idle component. If it throws, the impact is reported as unknown.
+     */
+    default List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
+        return List.of();
+    }
+
     /** Its data for backups, unless all of that is in its system state. */
     default Optional<BackupSource> backupSource() {
         return Optional.empty();

@@ -37,6 +37,7 @@ import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.HttpException;
+import meridian.component.ImpactReport;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
@@ -213,6 +214,7 @@ public final class Node implements AutoCloseable {
         new Applications(context).register();
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
+        add(ImpactReport.COMPONENT, new ImpactSurvey(context, running, this::statuses));
         context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));
 
         context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, store.control(), running)::poll);

@@ -29,6 +29,7 @@ import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.net.Service;
 import meridian.paxos.Proposer;
@@ -424,6 +425,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
                                         ? "has " + groups.size() + " shards to move"
                                         : groups.getFirst().getValue()))
                         .toList();
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
+        return survey().get().getSpacesList().stream().map(SpaceImpact::of).toList();
     }
 
     private List<Handover> handovers(NodeId member) throws InterruptedException, ExecutionException {

@@ -5,12 +5,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import meridian.autoscale.driver.Condition;
 import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
+import meridian.component.Impact;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.RegionFailure;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.server.AdminHandler;
@@ -74,6 +79,40 @@ final class RunningAutoscale implements RunningComponent {
         return left == 0
                 ? List.of()
                 : List.of(Formats.count(left, "instance") + " to replace on other nodes of the region");
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        List<CompletableFuture<ResourceImpact>> requested = resources.state().all().stream()
+                .map(entry -> CompletableFuture.supplyAsync(() -> survey(entry), Thread::startVirtualThread))
+                .toList();
+        return requested.stream().map(CompletableFuture::join).toList();
+    }
+
+    private ResourceImpact survey(ScaleState.Entry entry) {
+        Map<String, ScaleApi.Live> pools = entry.regions().stream()
+                .collect(Collectors.toMap(
+                        region -> region,
+                        region -> controllers.live(entry.name(), region, false).join()));
+        return new ResourceImpact(
+                "scaling of " + entry.name(),
+                ResourceImpact.readersOf(Permissions.SCALE, entry.name()),
+                failure -> impactOn(pools, failure).and(failure.needs(ResourceImpact.DEFAULT_SPACE)));
+    }
+
+    /** Instances are never replaced in another region. The registry reports on those that run. */
+    private static Impact impactOn(Map<String, ScaleApi.Live> pools, RegionFailure failure) {
+        List<ScaleApi.Live> left = pools.entrySet().stream()
+                .filter(each -> !each.getKey().equals(failure.region()))
+                .map(Map.Entry::getValue)
+                .toList();
+        return left.isEmpty()
+                ? Impact.stops("the target has no other region")
+                : Impact.unknown("no other region reports that it can scale")
+                        .with(Impact.Loss.NONE)
+                        .when(left.stream()
+                                .allMatch(live -> live.ready() == null
+                                        || live.condition().state().isFailing()));
     }
 
     @Override

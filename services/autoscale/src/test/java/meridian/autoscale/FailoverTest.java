@@ -74,12 +74,17 @@ class FailoverTest {
                     ScaleCluster.app("$(REGION)"),
                     "signals: {rate: {service: shop, target: 100}}");
             scale.commands.until("scale list", "(?s)( 0 +0 +steady.*){2}");
+            assertThat(scale.commands.done("region list --output json")).contains("scaling of shop");
+            assertThat(scale.commands.done("region list")).doesNotContain("scaling of shop");
 
             assertThat(scale.request(2, 0).join().body()).isEqualTo("eu");
             assertThat(scale.commands.done("scale list")).containsPattern(" us .* 0 +0 +steady");
 
             assertThat(scale.request(1, 0).join().statusCode()).isEqualTo(200);
             scale.commands.until("scale list", " us .* 1 +1 +steady");
+
+            scale.apply("regions: [us], min: 1, max: 2", ScaleCluster.app("$(REGION)"));
+            scale.commands.until("region list", "us +scaling of shop +stops");
         }
     }
 }

@@ -28,6 +28,7 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.server.AdminHandler;
@@ -171,6 +172,11 @@ public final class CacheComponent implements Component<CacheConfig> {
         @Override
         public Optional<BackupSource> backupSource() {
             return server.cluster().backupSource();
+        }
+
+        @Override
+        public List<ResourceImpact> regionImpact() {
+            return server.cluster().regionImpact();
         }
 
         @Override

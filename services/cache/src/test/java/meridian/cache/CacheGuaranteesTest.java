@@ -27,6 +27,7 @@ class CacheGuaranteesTest {
         try (CacheNodes nodes = CacheNodes.start("regions: active, shards: 2", "eu", "eu", "us")) {
             nodes.request(0, "set", "k", "v");
             await("$v", () -> nodes.request(2, "get", "k"));
+            nodes.commands().until("region list", "eu +cache +continues +recent writes");
             try (RespClient near = nodes.client(2)) {
                 near.request("hello", "3");
                 near.request("client", "tracking", "on");

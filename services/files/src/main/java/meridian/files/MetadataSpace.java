@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The metadata space, created on the first client request. It is sharded, unless the cluster did not support that yet. */
 final class MetadataSpace implements Spaces.Listener {
-    private static final String NAME = Spaces.INTERNAL + "files";
+    static final String NAME = Spaces.INTERNAL + "files";
     private static final long QUOTA_BYTES = 256L << 30;
     private static final int POLL_MILLIS = 50;
     private static final int OPENING_MILLIS_MAX = 15_000;

@@ -21,6 +21,7 @@ import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
 import meridian.component.PendingRestore;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
@@ -62,6 +63,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final Notifier notifier;
     private final FilesPages pages;
     private final BucketSource backups;
+    private final BucketImpact impact;
     private final Optional<StreamingServer> server;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
@@ -101,6 +103,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 new DefaultKeys(config.extraKeys(), config.port().isOpen()));
         backups = new BucketSource(objects, metadata);
         upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
+        impact = new BucketImpact(
+                node.cluster(), objects, () -> upkeep.isRepaired() && !upkeep.hasUnreportedGaps() && badChunks() == 0);
         pages = new FilesPages(
                 objects,
                 access,
@@ -265,7 +269,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                     ? new ComponentStatus(ComponentStatus.State.IDLE, port + "waiting for its first client")
                     : new ComponentStatus(ComponentStatus.State.DISABLED, "");
         }
-        long bad = Math.max(upkeep.last().missing(), volumes.damaged());
+        long bad = badChunks();
         if (bad > 0) {
             return new ComponentStatus(
                     ComponentStatus.State.DEGRADED,
@@ -282,6 +286,15 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 ? new ComponentStatus(
                         ComponentStatus.State.READY, port + (upkeep.last().liveBytes() >> 20) + " MiB in chunks")
                 : new ComponentStatus(ComponentStatus.State.SYNCING, port + "checking and copying its chunks");
+    }
+
+    private long badChunks() {
+        return Math.max(upkeep.last().missing(), volumes.damaged());
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        return isUsed() ? impact.survey() : List.of();
     }
 
     @Override

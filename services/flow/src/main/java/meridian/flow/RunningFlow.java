@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
@@ -22,6 +23,7 @@ import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Pipelines;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
@@ -44,6 +46,7 @@ final class RunningFlow implements RunningComponent {
     private final Resources resources;
     private final Workers workers;
     private final Statuses statuses;
+    private final Scheduler scheduler;
     private final Map<String, Runner> runners = new ConcurrentHashMap<>();
     private final Optional<ApiServer> server;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
@@ -71,7 +74,7 @@ final class RunningFlow implements RunningComponent {
                         node.listen(config.port(), CONNECTIONS_MAX), Webhooks.BODY_BYTES_MAX, BUFFER_BYTES, webhooks));
         new FlowOperations(node, state, resources, new Deployer(resources, workers), statuses).register();
         new FlowMetrics(resources, runners).bind(webhooks, this::failing);
-        Scheduler scheduler = new Scheduler(node, state, this::capacity);
+        this.scheduler = new Scheduler(node, state, this::capacity);
         jobs.add(node.jobs().every("runners", ACTIVE_INTERVAL, this::reconcile));
         jobs.add(node.jobs().onLeader("schedule", ACTIVE_INTERVAL, _ -> scheduler.run()));
         this.unwatch = Stream.of(FlowState.PIPELINES, FlowState.HOSTS)
@@ -163,6 +166,11 @@ final class RunningFlow implements RunningComponent {
                         .filter(each -> isOn(each, member))
                         .map(each -> "pipeline " + each.name() + " waits for a node with a free worker")
                         .toList();
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
+        return PipelineImpact.survey(state, scheduler);
     }
 
     @Override

@@ -49,11 +49,15 @@ final class Scheduler {
         if (active.isEmpty()) {
             return;
         }
-        Map<NodeId, Integer> capacities = capacity.callAll(true, TIMEOUT).get();
+        Map<NodeId, Integer> capacities = capacities();
         Map<NodeId, Integer> free = new HashMap<>(capacities);
         active.forEach(each ->
                 state.host(each.name()).get().ifPresent(host -> free.merge(new NodeId(host), -1, Integer::sum)));
         active.forEach(each -> place(each, capacities, free));
+    }
+
+    Map<NodeId, Integer> capacities() throws InterruptedException, ExecutionException {
+        return capacity.callAll(true, TIMEOUT).get();
     }
 
     /** A pipeline moves when its node is lost or cannot run it, and back to its home region when a node there can. */

@@ -197,7 +197,7 @@ final class Decommission {
         return replicas;
     }
 
-    private static Collection<TopicDescription> topics(Admin admin) throws InterruptedException, ExecutionException {
+    static Collection<TopicDescription> topics(Admin admin) throws InterruptedException, ExecutionException {
         Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
                 .names()
                 .get();

@@ -24,6 +24,7 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
@@ -379,6 +380,15 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return running.isEmpty() || running.get().isJoining()
                 ? List.of("the broker of " + place.id() + " is not ready yet")
                 : running.get().decommission().pending(brokers.get(), member.name());
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
+        Optional<BrokerMap> brokers = registry.read();
+        return brokers.isEmpty()
+                ? List.of()
+                : new TopicImpact(brokers.get().names())
+                        .survey(running().orElseThrow().client());
     }
 
     @Override

@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.ClusterMember;
 import meridian.component.Formats;
+import meridian.component.Impact;
+import meridian.component.RegionFailure;
+import meridian.component.ResourceImpact;
 import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Quorum;
@@ -67,6 +70,19 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
         return database.isSettled() && standbys().size() == database.nodes().size() - 1
                 ? SqlApi.State.READY
                 : SqlApi.State.SYNCING;
+    }
+
+    Impact impactOf(RegionFailure failure) {
+        Topology topology = database.topology();
+        if (primary().isEmpty() || topology.isChangingQuorum()) {
+            return Impact.unknown("it has no primary, or its voters are changing");
+        }
+        String primary = topology.primary().orElseThrow().node();
+        return failure.ofQuorum(
+                        topology.target().voters().stream().map(Replica::node).toList(),
+                        topology.target().size(),
+                        Stream.concat(Stream.of(primary), standbys().stream()).toList())
+                .and(failure.needs(ResourceImpact.DEFAULT_SPACE).when(!failure.spares(primary)));
     }
 
     private Optional<String> failure() {

@@ -17,12 +17,14 @@ import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Frontend;
+import meridian.postgres.server.Login;
 import meridian.postgres.server.PostgresException;
 import meridian.server.AdminHandler;
 import meridian.server.MetricSource;
@@ -91,11 +93,15 @@ final class RunningPostgres implements RunningComponent {
     }
 
     private void survey() {
+        surveyed = Optional.of(health());
+    }
+
+    private List<Health> health() {
         List<Database> all = instances.catalog().all();
         Map<String, Map<String, InstanceStatus>> survey = instances.peers().survey(all);
-        surveyed = Optional.of(all.stream()
+        return all.stream()
                 .map(each -> new Health(each, survey.getOrDefault(each.id(), Map.of())))
-                .toList());
+                .toList();
     }
 
     private long count(SqlApi.State state) {
@@ -241,6 +247,16 @@ final class RunningPostgres implements RunningComponent {
         return hostedOn(member)
                 .filter(_ -> member.equals(node.links().self()))
                 .map(each -> "the replica of database " + each.name())
+                .toList();
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        return health().stream()
+                .map(each -> new ResourceImpact(
+                        "database " + each.database().name(),
+                        ResourceImpact.readersOf(Login.KIND, each.database().name()),
+                        each::impactOf))
                 .toList();
     }
 

@@ -22,6 +22,9 @@ class PlacementTest {
         shop.commands.done("sql set shop --home us");
 
         await(1, shop::ready);
+        shop.commands.until("region list", "(?m)^us +[0-9]+ resources +continues");
+        assertThat(shop.commands.done("region list --output json")).contains("database shop");
+        assertThat(shop.commands.done("region list")).doesNotContain("database shop");
     }
 
     @Test
@@ -31,5 +34,7 @@ class PlacementTest {
         shop.cluster.stop(lost);
 
         assertThat(shop.voters()).map(Replica::node).containsExactly("n1", "n2", lost == 2 ? "n4" : "n3");
+        // Its own quorum would remain, but a failover needs three of the four members.
+        shop.commands.until("region list", "database shop +stops +none +depends on space default");
     }
 }

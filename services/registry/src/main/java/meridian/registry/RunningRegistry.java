@@ -3,6 +3,7 @@ package meridian.registry;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,14 +17,18 @@ import meridian.component.AdminAuth;
 import meridian.component.ComponentStatus;
 import meridian.component.ComponentStatus.State;
 import meridian.component.Formats;
+import meridian.component.Impact;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
 import meridian.component.Startup;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.Health;
 import meridian.registry.catalog.Keyspace;
+import meridian.registry.catalog.Permissions;
+import meridian.registry.catalog.ServiceEntry;
 import meridian.registry.catalog.Snapshot;
 import meridian.registry.check.NodeChecks;
 import meridian.registry.dns.ClientLocator;
@@ -40,6 +45,7 @@ import meridian.registry.replica.Writer;
 import meridian.server.AdminHandler;
 import meridian.server.ApiServer;
 import meridian.server.MetricSource;
+import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** The registry on one node. Until a client of any node uses it, it only listens, and writes nothing. */
@@ -249,6 +255,37 @@ final class RunningRegistry implements RunningComponent {
                         ports + Formats.count(details.instances, "instance") + ", "
                                 + Formats.count(details.criticalChecks, "critical check"))
                 : new ComponentStatus(State.DEGRADED, ports + "no replica on " + Formats.list(down));
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        Refusal.unless(replica.isLoaded(), "The catalog is not loaded yet.");
+        if (!replica.isInUse()) {
+            return List.of();
+        }
+        List<ResourceImpact> all = new ArrayList<>();
+        all.add(new ResourceImpact(
+                "registry writes",
+                ResourceImpact.usersOf(Permissions.SERVICE),
+                failure -> failure.storedIn(ResourceImpact.DEFAULT_SPACE)));
+        replica.catalog()
+                .entries(Keyspace.BY_SERVICE.key())
+                .collect(Collectors.groupingBy(
+                        entry -> Keyspace.fold(entry.instance().row().service())))
+                .forEach((service, entries) -> all.add(impactOn(service, entries)));
+        return all;
+    }
+
+    private static ResourceImpact impactOn(String service, List<ServiceEntry> entries) {
+        Set<String> regions = entries.stream()
+                .filter(ServiceEntry::isHealthy)
+                .map(entry -> entry.instance().row().ref().node().datacenter())
+                .collect(Collectors.toSet());
+        return new ResourceImpact(
+                "service " + service,
+                ResourceImpact.readersOf(Permissions.SERVICE, service),
+                failure -> Impact.stops("no healthy instance is left")
+                        .when(regions.stream().allMatch(failure.region()::equalsIgnoreCase)));
     }
 
     @Override

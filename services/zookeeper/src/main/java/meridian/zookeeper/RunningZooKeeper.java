@@ -22,6 +22,7 @@ import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.UserApi;
@@ -280,6 +281,24 @@ final class RunningZooKeeper implements RunningComponent {
                                 .isPresent()
                 ? List.of("its vote, which needs a majority of the other voters: see meridian zk servers")
                 : List.of();
+    }
+
+    @Override
+    public List<ResourceImpact> regionImpact() {
+        return ensembles.current().map(this::impactOn).stream().toList();
+    }
+
+    private ResourceImpact impactOn(Ensemble ensemble) {
+        List<String> voters =
+                ensemble.servers().keySet().stream().filter(ensemble::isVoter).toList();
+        List<String> serving = survey().entrySet().stream()
+                .filter(each -> each.getValue().isServing())
+                .map(each -> each.getKey().name())
+                .toList();
+        // The membership also counts the votes of servers that have lost their disks.
+        int needed = ensemble.membership().voters().size() / 2 + 1;
+        return new ResourceImpact(
+                "zookeeper", ResourceImpact.usersOf(ZkApi.KIND), failure -> failure.ofQuorum(voters, needed, serving));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.Machine;
+import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -21,6 +22,7 @@ import meridian.command.OutputFormat;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.component.Formats;
+import meridian.component.ImpactReport;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.RegionStatus;
@@ -407,9 +409,16 @@ public abstract class SpaceCommand extends RemoteCommand {
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "WOULD STOP WITHOUT IT"));
             survey.getRegionsList().forEach(region -> rows.add(row(region, survey)));
+            ImpactReport impact = ImpactReport.fetch(
+                    cluster,
+                    survey.getRegionsList().stream().map(RegionStatus::getName).toList());
             switch (output) {
-                case json -> screen.json(SpaceHealthText.json(survey));
-                case text -> screen.table(rows);
+                case json ->
+                    screen.json(SpaceHealthText.json(survey).set("impact", ApiCall.JSON.valueToTree(impact.groups())));
+                case text -> {
+                    screen.table(rows);
+                    ImpactTable.print(impact, screen);
+                }
             }
         }
 

@@ -33,6 +33,7 @@ import meridian.cluster.Cluster;
 import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.ResourceImpact;
 import meridian.net.Transport;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +75,7 @@ public final class CacheCluster {
             List<ShardRole> shards,
             Runnable save,
             Optional<DurableKeys> durable,
+            CacheImpact impact,
             Optional<BackupSource> backup) {}
 
     private CacheCluster(
@@ -192,6 +194,7 @@ public final class CacheCluster {
                         shards,
                         roles.save,
                         Optional.ofNullable(durable.get(threads.of(0))),
+                        new CacheImpact(node.cluster(), placement, layout, persistent),
                         persistent.map(each ->
                                 each.backupSource(shard -> shards.get(shard).primary()))));
         placement.start(cacheCluster::use);
@@ -273,6 +276,11 @@ public final class CacheCluster {
         if (cluster != null) {
             cluster.save.run();
         }
+    }
+
+    /** Blocks. */
+    public List<ResourceImpact> regionImpact() {
+        return cluster == null || !isInUse() ? List.of() : cluster.impact.survey();
     }
 
     /** Only a persistent cache is backed up. */

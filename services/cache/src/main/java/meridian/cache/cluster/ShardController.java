@@ -166,6 +166,16 @@ final class ShardController {
         return view.map();
     }
 
+    /** For any thread. */
+    ShardView view() {
+        return view;
+    }
+
+    /** Blocks, so it is not for the cache's threads. */
+    Holding[] holdings() {
+        return states().join().stream().map(State::holding).toArray(Holding[]::new);
+    }
+
     private ShardMap map(String of) {
         return maps.computeIfAbsent(of, _ -> ShardMap.empty(shards.size()));
     }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +44,8 @@ public final class PersistentCache implements AutoCloseable {
     private final IntFunction<EventLoop> loops;
     private final DiskAlarm diskAlarm;
     private final PendingRestore restore;
+    private final Persistence.Mode mode;
+    private final List<Host> hosts = new ArrayList<>();
     private final List<PersistentShard> shards = new ArrayList<>();
     private final ExecutorService writers = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("cache-aof").daemon().factory());
@@ -58,6 +61,7 @@ public final class PersistentCache implements AutoCloseable {
         this.node = node;
         this.folder = folder;
         this.loops = loops;
+        this.mode = mode;
         this.diskAlarm = node.diskAlarm();
         this.restore = node.use(PendingRestore.class);
         Disk disk = node.ports().disk();
@@ -71,6 +75,7 @@ public final class PersistentCache implements AutoCloseable {
             PersistentShard shard =
                     new PersistentShard(mode, new ShardCopy(cache, file(name + SUFFIX), host, limits), host);
             shards.add(shard);
+            hosts.add(host);
             node.links()
                     .serve(
                             host.service,
@@ -98,6 +103,16 @@ public final class PersistentCache implements AutoCloseable {
 
     public List<PersistentShard> shards() {
         return shards;
+    }
+
+    /** For any thread. */
+    public Set<String> voters(int shard) {
+        return hosts.get(shard).row.get().orElse(Quorum.NEW).voters();
+    }
+
+    /** Whether a reply waits for a majority of the voters. */
+    public boolean isSynchronous() {
+        return mode == Persistence.Mode.ALWAYS;
     }
 
     /** @param primaries by shard; for any thread */

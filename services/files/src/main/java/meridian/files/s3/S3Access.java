@@ -204,9 +204,16 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
 
     /** For all names with this prefix. */
     public boolean mayAll(Caller caller, Permission.Action action, ObjectName prefix) {
-        return authorizer(caller)
-                .use(kindOf(prefix), action, KeyRange.prefix(Bytes.utf8(prefix.toString())))
+        return mayAll(authorizer(caller), action, prefix);
+    }
+
+    private static boolean mayAll(Authorizer user, Permission.Action action, ObjectName prefix) {
+        return user.use(kindOf(prefix), action, KeyRange.prefix(Bytes.utf8(prefix.toString())))
                 .isEmpty();
+    }
+
+    public static boolean mayRead(Authorizer user, String bucket) {
+        return mayAll(user, Permission.Action.READ, new ObjectName(bucket, ""));
     }
 
     public boolean may(Caller caller, Permission.Action action, ObjectName name) {
