@@ -39,8 +39,7 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
                     .toArray(ZkApi.Session[]::new);
         });
         api.audited(ZkApi.RECOVER, (request, survivor) -> {
-            request.require(
-                    survivor, request.user().admin().map(_ -> "Permission denied: this requires the root role."));
+            request.requireRoot(survivor);
             ensembles.recover(survivor);
             return true;
         });
