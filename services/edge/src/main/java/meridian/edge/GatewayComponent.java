@@ -71,7 +71,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 "config",
                 Kinds.FILE.orNothing(),
                 "",
-                "The configuration file of this node's gateway; changes take effect immediately. `./meridian edge schema` prints its schema. Empty: no gateway, unless `edge.key` is set.");
+                "The configuration file of this node's gateway; changes take effect immediately. `./meridian edge schema` prints its schema. Empty: no gateway, unless `edge.key` is set or an application has routes.");
         return new Config(
                 file.map(section.folder()::resolve),
                 section.value(
