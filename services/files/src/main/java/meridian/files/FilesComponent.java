@@ -1,5 +1,6 @@
 package meridian.files;
 
+import meridian.component.UserApi;
 import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandContext;
@@ -75,7 +76,8 @@ public final class FilesComponent implements Component<FilesConfig> {
 
     @Override
     public RunningComponent start(FilesConfig config, NodeContext node) {
-        return new RunningFiles(config, node);
+        new UserApi(node).local(FilesCommand.CURRENT_USER, (request, _) -> request.owner());
+return new RunningFiles(config, node);
     }
 
     @Override

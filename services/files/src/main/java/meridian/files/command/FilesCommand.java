@@ -1,5 +1,6 @@
 package meridian.files.command;
 
+import meridian.command.ApiCall;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +27,10 @@ import picocli.CommandLine.Parameters;
 
 /** Buckets and objects from the command line. */
 public abstract class FilesCommand implements Callable<Integer> {
-    private static final String SCHEME = "s3://";
+    /** The user of the connection; empty while access control is off. */
+    public static final ApiCall<Boolean, String> CURRENT_USER = new ApiCall<>("files", "current-user", Boolean.class, String.class);
+
+private static final String SCHEME = "s3://";
 
     @Mixin
     final FilesOptions options;

@@ -18,7 +18,7 @@ import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
 
-/** Endpoint and access key options of a command. A password login is exchanged for a token. */
+/** Endpoint and access key options of a command. A password or a client certificate is exchanged for a token. */
 final class FilesOptions {
     private static final int PORT = 9000;
 
@@ -41,13 +41,20 @@ final class FilesOptions {
                 .token()
                 .filter(ApiTokens::isSpelledLikeOne)
                 .map(token -> client().withKeyOf(token))
-                .or(() -> remote.user().isEmpty() ? Optional.of(client()) : Optional.empty());
+                .or(() -> user().isEmpty() ? Optional.of(client()) : Optional.empty());
+    }
+
+    private Optional<String> user() {
+        return remote.user().or(() -> remote.tls()
+                .map(Remote.ClientTls::certificate)
+                .map(_ -> remote.with(cluster -> FilesCommand.CURRENT_USER.send(cluster, true)))
+                .filter(name -> !name.isEmpty()));
     }
 
     private CreateTokenResponse token(ClusterConnection cluster, Duration life) {
         return cluster.access()
                 .createToken(CreateTokenRequest.newBuilder()
-                        .setUser(remote.user().orElseThrow())
+                        .setUser(user().orElseThrow())
                         .setTitle("files")
                         .setTtlSeconds(life.toSeconds())
                         .build());
