@@ -1,5 +1,8 @@
 package meridian.component;
 
+import meridian.server.TlsFiles;
+import meridian.raft.RaftConfig;
+import meridian.net.TransportSecurity;
 import io.netty.channel.ChannelHandler;
 import java.nio.file.Path;
 import java.util.List;
@@ -138,7 +141,12 @@ public final class NodeContext {
         return status;
     }
 
-    /** The name of the node's cluster. */
+    /** What this node adds to a port that all nodes listen on. It is 0 unless several nodes share its host. */
+    public int portOffset() {
+        return use(RaftConfig.class).portOffset(store().group().members());
+    }
+
+/** The name of the node's cluster. */
     public String clusterName() {
         return cluster;
     }
@@ -188,7 +196,12 @@ public final class NodeContext {
         return use(Encryption.class);
     }
 
-    /** See {@link PendingRestore}. */
+    /** The file with the authorities of the nodes' certificates, if the nodes have any. */
+    public Optional<Path> peerAuthorities() {
+        return use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files) ? files.authorities() : Optional.empty();
+    }
+
+/** See {@link PendingRestore}. */
     public boolean isRestoring() {
         return use(PendingRestore.class).isPending();
     }

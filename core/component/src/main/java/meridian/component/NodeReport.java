@@ -1,5 +1,9 @@
 package meridian.component;
 
+import java.net.URI;
+import meridian.base.Address;
+import com.fasterxml.jackson.databind.JsonNode;
+import meridian.command.Remote;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +13,15 @@ public interface NodeReport {
     /** The data behind {@code meridian status}. */
     ObjectNode status();
 
-    /** Whether remote clients get the same access on the client port as local ones, without a login. */
+    /** Where a node with this status serves the component's protocol. One without a port of its own uses the client port. */
+    static Optional<Address> addressOf(Component<?> component, JsonNode status) {
+        return component.ports().isEmpty()
+                ? Optional.ofNullable(URI.create(status.path("client").asText()).getAuthority())
+                        .map(authority -> Address.parse(authority, 0))
+                : Remote.reported(List.of(status), component.name()).stream().findFirst();
+    }
+
+/** Whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();
 
     /** In the order in which they start. */

@@ -1,5 +1,8 @@
 package meridian.raft;
 
+import java.net.URI;
+import java.util.Collection;
+import java.util.Objects;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +64,19 @@ public record RaftConfig(
         return new RaftConfig(folder, cluster, self, initial, Timeouts.DEFAULT, Limits.DEFAULT, 8);
     }
 
-    /** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
+    /** The distance of this node's client port from the lowest one among these members on its host. */
+    public int portOffset(Collection<Member> members) {
+        URI own = URI.create(self.client());
+        return own.getPort()
+                - members.stream()
+                        .map(each -> URI.create(each.client()))
+                        .filter(each -> Objects.equals(each.getHost(), own.getHost()))
+                        .mapToInt(URI::getPort)
+                        .min()
+                        .orElse(own.getPort());
+    }
+
+/** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
     ThreadFactory threads(String name) {
         return secondary
                 ? Thread.ofVirtual().name(name).factory()

@@ -71,14 +71,7 @@ record SystemGroup(
 
     /** Nodes that share a host keep the same port offsets as in the default space. */
     int ownPort(Space space) {
-        URI own = URI.create(raft.self().client());
-        int lowest = space.founders().stream()
-                .map(each -> URI.create(each.client()))
-                .filter(each -> Objects.equals(each.getHost(), own.getHost()))
-                .mapToInt(URI::getPort)
-                .min()
-                .orElse(own.getPort());
-        return space.port() == 0 ? 0 : space.port() + own.getPort() - lowest;
+        return space.port() == 0 ? 0 : space.port() + raft.portOffset(space.founders());
     }
 
     /** Internal spaces need no history, and limits set for clients must not break them. */

@@ -1,5 +1,6 @@
 package meridian.autoscale;
 
+import meridian.access.Authorizer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,12 +23,22 @@ final class Permissions {
 
     static Optional<String> ownerDenial(NodeContext node, ScaleState.Entry entry) {
         String owner = entry.definition().owner();
-        return UserApi.denial(node.access().authorizer(UserApi.callerOf(owner)), of(entry.target()))
+        return denial(node.access().authorizer(UserApi.callerOf(owner)), owner, entry.target())
                 .map(missing -> "its owner is " + owner + ". " + missing
                         + " Another user can take it over with `meridian scale apply`.");
     }
 
-    static List<Permission> of(Target target) {
+    static Optional<String> denial(Authorizer user, String name, Target target) {
+        boolean usesOtherAccount = target.workload() instanceof ProcessSpec process
+                && process.account() != null
+                && !name.equals(process.account());
+        return UserApi.denial(user, of(target))
+                .or(() -> user.admin()
+                        .filter(_ -> usesOtherAccount)
+                        .map(_ -> "Permission denied: another user's account requires the root role."));
+    }
+
+static List<Permission> of(Target target) {
         Stream<Permission> driver =
                 switch (target.workload()) {
                     case ProcessSpec process ->

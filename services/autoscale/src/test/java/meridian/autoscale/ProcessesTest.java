@@ -1,5 +1,6 @@
 package meridian.autoscale;
 
+import java.nio.file.Path;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,6 +125,32 @@ class ProcessesTest {
     }
 
     @Test
+    void an_instance_with_an_account_gets_addresses_and_a_token_that_is_revoked_when_it_stops() {
+        commands.enableAccessControl("admin shop --on scale");
+        try {
+            commands.done("scale apply --user anna " + scale.file("max: 1", shell("env; exec sleep 600", "health: none, account: anna")));
+            commands.until("scale logs shop --user anna", "REDIS_URL=redis://anna:meridian_\\S+:" + scale.cluster.port(0, "cache"));
+            assertThat(commands.done("token list --user root")).containsPattern("anna .*instances on n1");
+
+            commands.done("scale delete shop --user anna");
+            await(false, () -> commands.done("token list --user root").contains("instances on"));
+        } finally {
+            commands.disableAccessControl();
+        }
+    }
+
+    @Test
+    void only_root_gives_instances_the_account_of_another_user() {
+        Path file = scale.file("max: 1", shell("exec sleep 600", "health: none, account: root"));
+        commands.enableAccessControl("admin shop --on scale");
+        try {
+            assertThat(commands.fails("scale apply --user anna " + file)).contains("requires the root role");
+        } finally {
+            commands.disableAccessControl();
+        }
+    }
+
+@Test
     void a_process_and_its_child_are_killed_if_they_ignore_sigterm() {
         scale.apply("max: 1", shell("trap \"\" TERM; sleep 600 & wait", "health: none, stop-timeout: 100ms"));
         scale.awaitSize(1, "steady");

@@ -71,7 +71,7 @@ final class ApplicationRoutes {
         Map<String, String> all = new TreeMap<>(state.texts(""));
         all.put(routes.application, routes.text);
         Refusal.unless(
-                !GatewayFragment.merge(base.get(), all.values(), node.folder())
+                !GatewayFragment.merge(base.get(), all.values(), node)
                         .listeners()
                         .isEmpty(),
                 "the gateway has no listener");

@@ -1,5 +1,6 @@
 package meridian.edge;
 
+import meridian.component.NodeContext;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -26,15 +27,22 @@ record GatewayFragment(
      * @param fragments their routes come first, in this order
      * @throws IllegalArgumentException if a text is invalid, or two define the same name
      */
-    static GatewayConfig merge(String base, Collection<String> fragments, Path folder) {
+    static GatewayConfig merge(String base, Collection<String> fragments, NodeContext node) {
+        Path folder = node.folder();
         GatewayFragment all = fragments.stream()
                 .map(text -> ConfigFile.read(text, folder, GatewayFragment::read))
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = ConfigFile.read(base, folder, GatewayConfig::read);
-        return own.with(all.plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        return own.with(all.withPortOffset(node.portOffset()).plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
     }
 
-    private GatewayFragment plus(GatewayFragment other) {
+    private GatewayFragment withPortOffset(int offset) {
+        Map<String, GatewayListenerConfig> own = new LinkedHashMap<>(listeners);
+        own.replaceAll((_, listener) -> listener.withPortOffset(offset));
+        return new GatewayFragment(own, services, routes);
+    }
+
+private GatewayFragment plus(GatewayFragment other) {
         return new GatewayFragment(
                 union("listener", listeners, other.listeners),
                 union("service", services, other.services),

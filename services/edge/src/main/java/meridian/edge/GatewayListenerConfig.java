@@ -58,7 +58,11 @@ public record GatewayListenerConfig(
                         "Also serves HTTP/3 on the same UDP port, and announces it in Alt-Svc."));
     }
 
-    /** @param files of the certificate that the gateway orders */
+    GatewayListenerConfig withPortOffset(int offset) {
+        return new GatewayListenerConfig(protocol, listener.withPortOffset(offset), service, tcp, udp, http3);
+    }
+
+/** @param files of the certificate that the gateway orders */
     GatewayListenerConfig withOrdered(KeyFiles files) {
         return new GatewayListenerConfig(protocol, listener.withOrdered(files), service, tcp, udp, http3);
     }

@@ -30,7 +30,7 @@ final class StoredGateway implements AutoCloseable {
     private static final Executor RETRY =
             CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread);
 
-    private final Path folder;
+    private final NodeContext node;
     private final GatewayContext context;
     private final Optional<KeyRangeWatcher> keys;
     private final StateFollower applications;
@@ -49,7 +49,7 @@ final class StoredGateway implements AutoCloseable {
     private long changes;
 
     StoredGateway(NodeContext node, Optional<String> key, ApplicationRoutes routes, GatewayContext context) {
-        this.folder = node.folder();
+        this.node = node;
         this.context = context;
         this.baseIsKnown = key.isEmpty();
         this.keys = key.map(
@@ -87,7 +87,7 @@ final class StoredGateway implements AutoCloseable {
             return;
         }
         try {
-            GatewayConfig config = GatewayFragment.merge(base(), fragments, folder);
+            GatewayConfig config = GatewayFragment.merge(base(), fragments, node);
             if (gateway == null) {
                 gateway = Gateway.start(config, context);
             } else {

@@ -195,9 +195,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
 
     WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login) {
         String authorities = config.authorities()
-                .or(() -> node.use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files)
-                        ? files.authorities()
-                        : Optional.empty())
+                .or(node::peerAuthorities)
                 .map(file -> Refusal.unlessReadable(
                         "flow.authorities",
                         file,

@@ -61,7 +61,7 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
         for (Component<?> component : report.components()) {
             component.protocol().map(ClientProtocol::name).ifPresent(protocol -> {
                 Ref ref = new Ref(self, "meridian-" + protocol);
-                Optional<Address> address = address(component, status).filter(_ -> ownEndpoints);
+                Optional<Address> address = NodeReport.addressOf(component, status).filter(_ -> ownEndpoints);
                 Optional<ComponentStatus> state =
                         Optional.ofNullable(ComponentStatus.allOf(status).get(component.name()));
                 if (address.isPresent()) {
@@ -88,13 +88,7 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
                 : writer.write(Caller.NODE, commands).thenApply(WriteResult::orThrow);
     }
 
-    /** A protocol without a port of its own is served on the client port. */
-    private static Optional<Address> address(Component<?> component, JsonNode status) {
-        return component.ports().isEmpty()
-                ? Optional.ofNullable(URI.create(status.path("client").asText()).getAuthority())
-                        .map(authority -> Address.parse(authority, 0))
-                : Remote.reported(List.of(status), component.name()).stream().findFirst();
-    }
+    
 
     private static void want(Ref ref, String service, Address address, boolean failed, Map<Row, Command> wanted) {
         Instance instance = new Instance(

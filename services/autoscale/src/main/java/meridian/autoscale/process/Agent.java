@@ -43,7 +43,8 @@ public final class Agent implements AutoCloseable {
 
     final NodeContext node;
     final ProcessConfig config;
-    private final String self;
+    final ClientVariables clientVariables;
+private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
@@ -63,7 +64,8 @@ public final class Agent implements AutoCloseable {
     public Agent(NodeContext node, ProcessConfig config) {
         this.node = node;
         this.config = config;
-        this.self = node.cluster().self().node().name();
+        this.clientVariables = new ClientVariables(node);
+this.self = node.cluster().self().node().name();
         this.logs = new InstanceLogs(node, config.logBytes());
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
@@ -110,6 +112,7 @@ public final class Agent implements AutoCloseable {
             caughtUp = true;
         }
         follow(fleet("").below());
+        clientVariables.retain(processes.values().stream().flatMap(each -> each.account().stream()).collect(Collectors.toSet()));
     }
 
     private synchronized void follow(Map<String, Fleet> current) {

@@ -1,5 +1,6 @@
 package meridian.autoscale.process;
 
+import java.util.HashMap;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
@@ -77,20 +78,17 @@ final class ManagedProcess implements Supervisor.Program {
         port = agent.assignPort(id);
         enter(Phase.STARTING);
         Site site = agent.node.cluster().self();
-        return Launcher.builder(
-                spec,
-                Map.of(
-                        "PORT",
-                        Integer.toString(port),
-                        "HOST",
-                        agent.address(port).host(),
-                        "INSTANCE",
-                        id,
-                        "NODE",
-                        site.node().name(),
-                        "REGION",
-                        site.region()),
-                agent.config.user());
+        Map<String, String> variables = new HashMap<>(account().map(agent.clientVariables::of).orElse(Map.of()));
+        variables.put("PORT", Integer.toString(port));
+        variables.put("HOST", agent.address(port).host());
+        variables.put("INSTANCE", id);
+        variables.put("NODE", site.node().name());
+        variables.put("REGION", site.region());
+        return Launcher.builder(spec, variables, agent.config.user());
+    }
+
+    Optional<String> account() {
+        return Optional.ofNullable(spec.account());
     }
 
     @Override

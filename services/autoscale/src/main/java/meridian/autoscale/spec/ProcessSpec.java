@@ -1,5 +1,6 @@
 package meridian.autoscale.spec;
 
+import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -10,14 +11,16 @@ import meridian.server.config.Kinds;
 /**
  * A command of which the nodes run copies. It is stored as JSON.
  *
- * @param service in the registry
+ * @param account the cluster's user as which its instances connect
+* @param service in the registry
  * @param health a path, {@code tcp} or {@code none}
  */
 public record ProcessSpec(
         List<String> command,
         String directory,
         Map<String, String> env,
-        String service,
+        @Nullable String account,
+String service,
         String health,
         long memoryBytes,
         long startTimeoutMillis,
@@ -36,7 +39,8 @@ public record ProcessSpec(
                         "The program and its arguments. $(PORT) and other variables are substituted."),
                 fields.value("directory", DIRECTORY, "/", "The working directory."),
                 fields.namedValues("env", Kinds.TEXT, "Environment variables."),
-                fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.")
+                fields.optional("account", Kinds.TEXT, "A user of the cluster. Instances get the variables of `meridian env` for it.").orElse(null),
+fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.")
                         .orElse(target),
                 fields.value(
                         "health",

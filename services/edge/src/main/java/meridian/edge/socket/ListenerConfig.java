@@ -56,4 +56,11 @@ public record ListenerConfig(
                 connectionsPerClientMax,
                 reusePort);
     }
+
+    /** Unchanged if nodes on one host can use the address together. */
+    public ListenerConfig withPortOffset(int offset) {
+        return reusePort || address.port() == 0
+                ? this
+                : new ListenerConfig(new Address(address.host(), address.port() + offset), tls, proxies, connectionsMax, connectionsPerClientMax, false);
+    }
 }

@@ -1,0 +1,97 @@
+package meridian.autoscale.process;
+
+import meridian.component.NodeLocality;
+import meridian.base.Address;
+import meridian.component.ClientProtocol;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.HashMap;
+import meridian.component.NodeContext;
+import meridian.command.PasswordSource;
+import java.util.Map;
+import java.util.Set;
+import meridian.component.NodeReport;
+import java.util.Optional;
+import java.util.List;
+import java.time.Duration;
+import com.fasterxml.jackson.databind.JsonNode;
+import meridian.access.Access;
+import meridian.access.AccessChange;
+import meridian.access.ApiToken;
+import meridian.component.Component;
+import meridian.command.Remote;
+import meridian.server.Refusal;
+
+/**
+ * What {@code meridian env} prints, for the instances on this node. Those of one user share a token, so that an instance can
+ * restart while the node has no quorum.
+ */
+final class ClientVariables {
+    
+
+    private final NodeContext node;
+    private final String title;
+    private final Map<String, ApiToken.Issued> tokens = new HashMap<>();
+
+    ClientVariables(NodeContext node) {
+        this.node = node;
+        this.title = "instances on " + node.cluster().self().node().name();
+    }
+
+    Map<String, String> of(String user) {
+        NodeReport report = node.use(NodeReport.class);
+        JsonNode status = report.status();
+        Optional<Remote.ClientTls> tls = tls(status);
+        Optional<ClientProtocol.Login> login = login(user);
+        Map<String, String> variables = new HashMap<>();
+        for (Component<?> component : report.components()) {
+            component.protocol()
+                    .flatMap(protocol -> NodeReport.addressOf(component, status)
+                            .map(address -> new ClientProtocol.Target(List.of(reachable(address)), tls, login))
+                            .map(protocol::variables))
+                    .ifPresent(variables::putAll);
+        }
+        login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
+        return variables;
+    }
+
+    /** The node's certificate names its host, but need not name the loopback address. */
+    private Address reachable(Address address) {
+        return address.isWildcard() ? new Address(node.use(NodeLocality.class).host(), address.port()) : address;
+    }
+
+    private Optional<Remote.ClientTls> tls(JsonNode status) {
+        if (!status.path("client").asText().startsWith("https:")) {
+            return Optional.empty();
+        }
+        Path authorities = node.peerAuthorities()
+                .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node with client.tls"));
+        return Optional.of(new Remote.ClientTls(authorities, null, null));
+    }
+
+    private synchronized Optional<ClientProtocol.Login> login(String user) {
+        Access access = node.access().state();
+        if (!access.enabled()) {
+            return Optional.empty();
+        }
+        Refusal.unless(access.user(user).isPresent(), "there is no user " + user);
+        tokens.values().removeIf(issued -> access.token(issued.token().id()).isEmpty());
+        return Optional.of(new ClientProtocol.Login(user, tokens.computeIfAbsent(user, this::createToken).secret()));
+    }
+
+    private ApiToken.Issued createToken(String user) {
+        return node.state().await(node.store().accounts().createToken(user, title, Duration.ZERO));
+    }
+
+    /** Revokes this node's tokens of other users, and those from before its restart. */
+    synchronized void retain(Set<String> users) {
+        tokens.keySet().retainAll(users);
+        Set<String> used = tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
+        for (Access.Token token : node.access().state().tokens().values()) {
+            ApiToken content = token.content();
+            if (content.title().equals(title) && !used.contains(content.id())) {
+                node.state().await(node.store().accounts().change(new AccessChange.RevokeToken(content.id())));
+            }
+        }
+    }
+}
