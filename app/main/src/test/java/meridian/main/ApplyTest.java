@@ -111,6 +111,17 @@ class ApplyTest {
     }
 
     @Test
+    void the_options_place_a_bucket_as_the_file_does() {
+        commands.done("files mb s3://spread --home us");
+        commands.done("files mb s3://near --home eu --survive none");
+
+        assertThat(commands.done("diff " + file("same", "buckets: {spread: , near: {home: eu, survive: none}}")))
+                .doesNotContain("Create bucket", "Update bucket");
+        assertThat(commands.fails("files mb s3://zoned --home us --survive zone"))
+                .contains("us needs nodes in 3 zones");
+    }
+
+    @Test
     void a_misspelled_section_is_an_error() {
         assertThat(commands.fails("apply " + file("typo", "bukets: {photos: }")))
                 .contains("line 4", "did you mean buckets?");

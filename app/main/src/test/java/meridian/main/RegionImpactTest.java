@@ -66,11 +66,11 @@ class RegionImpactTest {
             ClusterCommands commands = new ClusterCommands(cluster);
             String inEu = " --endpoints 127.0.0.1:" + cluster.port(0, "client");
             commands.until("region list", "(?s)ap +1 of 1.*eu +1 of 1.*us +1 of 1");
-            commands.done("space create single --home us --copies 1");
+            commands.done("space create single --home us --survive none --copies 1");
             commands.done("space create spread --home us --survive region");
             commands.done("kafka topic create spread --partitions 1");
             commands.done("status --wait 120");
-            commands.done("kafka topic create single --partitions 1 --replicas 1 --home us");
+            commands.done("kafka topic create single --partitions 1 --survive none --home us");
             commands.done("files mb s3://photos");
             commands.done("cache set a kept");
             commands.done("zk set /a kept");

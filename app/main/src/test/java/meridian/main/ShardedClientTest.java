@@ -24,8 +24,8 @@ class ShardedClientTest {
                 TestCluster.inRegions("eu", "us").with(ClusterCommands.REQUIRED).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             commands.until("region list", "(?s)eu +1 of 1.*us +1 of 1");
-            commands.done("space create locks --copies 1 --home us");
-            commands.done("space create bank --sharded --copies 1 --home us --split-at m");
+            commands.done("space create locks --survive none --copies 1 --home us");
+            commands.done("space create bank --sharded --survive none --copies 1 --home us --split-at m");
             String node = "127.0.0.1:" + cluster.port(0, "client");
             try (Meridian locks = Meridian.builder(node).space("locks").connect();
                     Meridian bank = Meridian.builder(node).space("bank").connect()) {

@@ -88,7 +88,7 @@ class ShardsTest {
         try (TestCluster cluster =
                 TestCluster.inRegions("eu", "us").with(ClusterCommands.REQUIRED).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            commands.done("space create bank --sharded --copies 1 --home eu");
+            commands.done("space create bank --sharded --survive none --copies 1 --home eu");
             Store store = store(cluster, 1, "bank");
             try (Watcher watcher = store.watch(new WatchQuery(KeyRange.ALL, 2, true, true, false), _ -> {})) {
                 List<Long> written = writeDuring(
@@ -215,7 +215,7 @@ class ShardsTest {
     void a_member_hands_its_only_copies_over_before_it_is_removed() {
         try (TestCluster cluster = nodes(3).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            commands.done("space create events --sharded --copies 1 --split-at b --split-at c");
+            commands.done("space create events --sharded --survive none --copies 1 --split-at b --split-at c");
             put(store(cluster, 0, "events"), Bytes.EMPTY, "a", "b", "c");
             awaitSettled(cluster, bytes -> bytes.size() == 3);
 
@@ -254,7 +254,7 @@ class ShardsTest {
     void the_quota_of_all_shards_together_and_the_disk_reserve_stop_puts() {
         try (TestCluster cluster = nodes(1).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            commands.done("space create events --sharded --copies 1 --split-at m --quota-mib 1");
+            commands.done("space create events --sharded --survive none --copies 1 --split-at m --quota-mib 1");
             Store store = store(cluster, 0, "events");
             put(store, Bytes.wrap(new byte[600_000]), "a", "z");
 
@@ -280,8 +280,8 @@ class ShardsTest {
                 .start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             commands.until("region list", "(?s)ap +1 of 1.*eu +1 of 1.*us +1 of 1");
-            commands.done("space create bank --sharded --copies 1 --home eu");
-            commands.done("space create far --copies 1 --home us");
+            commands.done("space create bank --sharded --survive none --copies 1 --home eu");
+            commands.done("space create far --survive none --copies 1 --home us");
             Store store = store(cluster, 0, "bank");
             put(store, Bytes.utf8("old"), "a", "meridian/space/far/a");
             // The decision is sent, but does not arrive in time.
@@ -329,8 +329,8 @@ class ShardsTest {
                 .settings("backup: {to: {url: \"%s\"}, every: 0s}".formatted(repository))
                 .start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            commands.done("space create bank --sharded --copies 1 --split-at b --split-at c");
-            commands.done("space create log --copies 1");
+            commands.done("space create bank --sharded --survive none --copies 1 --split-at b --split-at c");
+            commands.done("space create log --survive none --copies 1");
             commands.done("kv put k kept --space log");
             Store store = store(cluster, 0, "bank");
             String[] keys = {"a", "b", "c", "meridian/space/default/d"};

@@ -71,7 +71,7 @@ class SpaceApiTest {
         assertThat(commands.done("space show carts") + commands.err())
                 .containsPattern("(?s)(acceptor +yes.*){3}any region");
         assertThat(commands.done("space delete single") + commands.err()).contains("Deleted");
-        commands.done("space alter default --home ap");
+        commands.done("space move default --home ap --detach");
         commands.until("space list", "default +ap +- +n3 ap");
     }
 
@@ -246,7 +246,7 @@ class SpaceApiTest {
                     "space delete orders",
                     "space create more",
                     "space alter orders --read-leases",
-                    "space alter default --home eu")) {
+                    "space move default --home eu --detach")) {
                 assertThat(commands.fails(line + " --user anna")).as(line).contains("permission denied");
             }
         }

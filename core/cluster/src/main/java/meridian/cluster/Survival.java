@@ -1,9 +1,10 @@
 package meridian.cluster;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 
-/** The survival goal of a space or a database. */
+/** The survival goal of a resource. */
 public enum Survival {
     /** One voter. */
     NONE,
@@ -19,6 +20,19 @@ public enum Survival {
                 .filter(each -> each.word().equals(word))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("a space survives region, zone or none"));
+    }
+
+    /** Several nodes never default to {@link #NONE}: a single replica must be asked for. */
+    public static Survival defaultFor(List<Site> members) {
+        if (members.size() == 1) {
+            return NONE;
+        }
+        long regions = members.stream()
+                .map(Site::region)
+                .filter(region -> !region.isEmpty())
+                .distinct()
+                .count();
+        return regions < VoterPlacement.DOMAINS ? ZONE : REGION;
     }
 
     public String word() {

@@ -11,6 +11,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.JsonRow;
+import meridian.cluster.Site;
 import meridian.component.NodeContext;
 import meridian.component.UserApi;
 import meridian.component.application.ApplicationApi;
@@ -34,6 +35,9 @@ final class Applications {
             request.requireRoot("");
             return inventory(row.get());
         });
+        api.local(
+                ApplicationApi.SITES,
+                (_, _) -> new ApplicationApi.Sites(node.cluster().self().region(), sites()));
         api.local(ApplicationApi.PORT_IS_FREE, (request, port) -> {
             request.requireRoot("");
             try (ServerSocket _ = new ServerSocket(port)) {
@@ -46,10 +50,14 @@ final class Applications {
         api.audited(ApplicationApi.RELEASE, (request, application) -> change(request, application, Set::removeAll));
     }
 
+    private List<Site> sites() {
+        return node.cluster().members().stream().map(ClusterMember::site).toList();
+    }
+
     private Inventory inventory(Optional<Application[]> stored) {
         return new Inventory(
                 stored.map(Arrays::asList).orElse(List.of()),
-                node.cluster().members().stream().map(ClusterMember::site).toList(),
+                sites(),
                 node.access().state().enabled());
     }
 

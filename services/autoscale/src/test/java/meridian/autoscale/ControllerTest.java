@@ -117,6 +117,12 @@ class ControllerTest {
     }
 
     @Test
+    void only_processes_take_a_survival_goal() {
+        assertThat(commands.fails("scale apply --survive none " + scale.file("max: 1, webhook: {endpoint: other}")))
+                .contains("remove --survive");
+    }
+
+    @Test
     void unknown_endpoints_and_regions_are_refused() {
         assertThat(commands.fails(
                         "scale apply " + scale.file("max: 1, webhook: {endpoint: other}", "regions: [eu, mars]")))

@@ -85,6 +85,10 @@ class FailoverTest {
 
             scale.apply("regions: [us], min: 1, max: 2", ScaleCluster.app("$(REGION)"));
             scale.commands.until("region list", "us +scaling of shop +stops");
+
+            String apply = "scale apply " + scale.file("min: 0, max: 1", ScaleCluster.app("1"));
+            assertThat(scale.commands.done(apply + " --home us")).contains("in us, ap and eu.");
+            assertThat(scale.commands.done(apply + " --home ap --survive none")).contains("in ap.");
         }
     }
 }

@@ -218,7 +218,8 @@ final class Decommission {
         Map<TopicPartition, Optional<NewPartitionReassignment>> next = new HashMap<>();
         List<TopicPartition> waiting = new ArrayList<>(there);
         waiting.removeAll(new HashSet<>(moving));
-        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas).without(leaving);
+        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas)
+                .without(leaving, Rack.ofBrokers(admin).get());
         waiting.stream()
                 .filter(planned::containsKey)
                 .filter(each -> gone

@@ -16,7 +16,8 @@ import meridian.cluster.Site;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Partition reassignment planner.
+ * Partition reassignment planner. Kafka stores no placement, so it keeps the one that the replicas have: the region of the
+ * preferred leader, and either one region or as many as possible.
  *
  * @param sites of the candidate brokers, by id
  * @param replicas the brokers of each partition, the preferred leader first
@@ -25,17 +26,23 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
     /**
      * The new replicas of all partitions that have one on this broker. A broker with few replicas
      * replaces it. If none can, the others remain; a partition without any other replica is left out.
+     *
+     * @param registered the sites of brokers that are no candidates, such as this one
      */
-    Map<TopicPartition, List<Integer>> without(int broker) {
+    Map<TopicPartition, List<Integer>> without(int broker, Map<Integer, Site> registered) {
+        Map<Integer, Site> known = new HashMap<>(registered);
+        known.putAll(sites);
         Map<Integer, Integer> counts = counts(replicas.values().stream().flatMap(List::stream));
         Map<TopicPartition, List<Integer>> moved = new LinkedHashMap<>();
         replicas.forEach((partition, all) -> {
             if (all.contains(broker)) {
                 List<Integer> next = new ArrayList<>(all);
-                Optional<Integer> heir = replacement(all, broker, counts);
+                Optional<Integer> heir = replacement(partition, all, broker, known, counts);
                 heir.ifPresent(each -> counts.merge(each, 1, Integer::sum));
                 next.replaceAll(each -> each == broker ? heir.orElse(broker) : each);
                 next.removeIf(each -> each == broker);
+                String home = region(all.getFirst(), known);
+                next.sort(Comparator.comparing(each -> !region(each, known).equals(home)));
                 if (!next.isEmpty()) {
                     moved.put(partition, List.copyOf(next));
                 }
@@ -104,7 +111,19 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         boolean sameRegion = distinct(List.of(move.from, move.to), Site::region) == 1;
         return sameRegion
                 ? distinct(move.after(), Site::failureDomain) >= distinct(move.before, Site::failureDomain)
-                : !move.isOfLeader() && distinct(move.after(), Site::region) > distinct(move.before, Site::region);
+                : !move.isOfLeader()
+                        && !staysInOneRegion(move.partition, move.before, sites)
+                        && distinct(move.after(), Site::region) > distinct(move.before, Site::region);
+    }
+
+    /** Internal topics serve all regions, so they spread when the cluster gets more. */
+    private static boolean staysInOneRegion(TopicPartition partition, List<Integer> brokers, Map<Integer, Site> known) {
+        return !InternalTopics.contains(partition.topic())
+                && brokers.stream().map(each -> region(each, known)).distinct().count() == 1;
+    }
+
+    private static String region(int broker, Map<Integer, Site> known) {
+        return Optional.ofNullable(known.get(broker)).map(Site::region).orElse("");
     }
 
     private long distinct(List<Integer> brokers, Function<Site, String> domain) {
@@ -119,10 +138,15 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         return brokers.collect(Collectors.toMap(each -> each, _ -> 1, Integer::sum, HashMap::new));
     }
 
-    private Optional<Integer> replacement(List<Integer> all, int leaving, Map<Integer, Integer> counts) {
+    private Optional<Integer> replacement(
+            TopicPartition partition,
+            List<Integer> all,
+            int leaving,
+            Map<Integer, Site> known,
+            Map<Integer, Integer> counts) {
         List<Site> staying = all.stream()
                 .filter(each -> each != leaving)
-                .flatMap(each -> Stream.ofNullable(sites.get(each)))
+                .flatMap(each -> Stream.ofNullable(known.get(each)))
                 .toList();
         List<Integer> free = sites.keySet().stream()
                 .filter(each -> !all.contains(each))
@@ -130,7 +154,10 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
                         .thenComparing(each -> each))
                 .toList();
         List<Site> candidates = free.stream().map(sites::get).toList();
-        return Placement.spread(staying, candidates, staying.size() + 1).stream()
+        List<Site> chosen = all.getFirst() == leaving || staysInOneRegion(partition, all, known)
+                ? Placement.within(region(leaving, known), staying, candidates, staying.size() + 1)
+                : Placement.spread(staying, candidates, staying.size() + 1);
+        return chosen.stream()
                 .skip(staying.size())
                 .map(site -> free.get(candidates.indexOf(site)))
                 .findFirst();

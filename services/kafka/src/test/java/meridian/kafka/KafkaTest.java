@@ -237,8 +237,8 @@ class KafkaTest {
         commands.done("topic watch earlier --from-beginning --count 1");
 
         commands.done("topic create orphan.delayed");
-        commands.done("queue create keyed");
-        commands.done("topic alter keyed --set cleanup.policy=compact");
+        commands.done("queue create keyed --survive none");
+        commands.done("topic alter keyed --partitions 2 --set cleanup.policy=compact");
         commands.done("queue create mails");
         for (String queue : List.of("orphan", "keyed", "mails")) {
             commands.pipe("hello\n", "topic", "produce", queue + ".delayed", "--header", "meridian-delay=1ms");
@@ -303,7 +303,7 @@ class KafkaTest {
 
     @Test
     void a_transaction_across_shards_sends_messages_only_if_it_succeeds() {
-        commands.done("space create bank --sharded --copies 1 --split-at b --split-at y");
+        commands.done("space create bank --sharded --survive none --copies 1 --split-at b --split-at y");
         commands.done("topic create transfers");
         for (String message : List.of("first", "repeated")) {
             commands.pipe(

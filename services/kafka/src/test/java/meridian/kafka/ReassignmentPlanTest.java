@@ -20,22 +20,24 @@ class ReassignmentPlanTest {
         ReassignmentPlan placement = new ReassignmentPlan(
                 sites(Map.of(1, "a", 2, "a", 4, "a", 5, "a")),
                 Map.of(SECOND, List.of(1, 3, 4), new TopicPartition("bills", 0), List.of(1, 2)));
-        assertThat(placement.without(3)).containsExactly(Map.entry(SECOND, List.of(1, 5, 4)));
+        assertThat(placement.without(3, Map.of())).containsExactly(Map.entry(SECOND, List.of(1, 5, 4)));
     }
 
     @Test
     void a_region_without_a_replica_comes_first() {
         ReassignmentPlan placement = new ReassignmentPlan(
                 sites(Map.of(1, "eu", 2, "us", 4, "eu", 5, "asia")), Map.of(FIRST, List.of(1, 2, 3)));
-        assertThat(placement.without(3)).containsEntry(FIRST, List.of(1, 2, 5));
+        assertThat(placement.without(3, Map.of())).containsEntry(FIRST, List.of(1, 2, 5));
     }
 
     @Test
     void without_a_replacement_other_replicas_remain_and_a_sole_replica_is_kept() {
         ReassignmentPlan placement =
                 new ReassignmentPlan(sites(Map.of(1, "a")), Map.of(FIRST, List.of(1, 3), SECOND, List.of(3)));
-        assertThat(placement.without(3)).containsEntry(FIRST, List.of(1)).containsEntry(SECOND, List.of(1));
-        assertThat(new ReassignmentPlan(Map.of(), Map.of(SECOND, List.of(3))).without(3))
+        assertThat(placement.without(3, Map.of()))
+                .containsEntry(FIRST, List.of(1))
+                .containsEntry(SECOND, List.of(1));
+        assertThat(new ReassignmentPlan(Map.of(), Map.of(SECOND, List.of(3))).without(3, Map.of()))
                 .isEmpty();
     }
 
@@ -43,7 +45,7 @@ class ReassignmentPlanTest {
     void within_a_region_a_zone_without_a_replica_comes_first() {
         ReassignmentPlan plan = new ReassignmentPlan(
                 sites(Map.of(1, "eu/a", 2, "eu/b", 4, "eu/a", 5, "eu/c")), Map.of(FIRST, List.of(1, 2, 3)));
-        assertThat(plan.without(3)).containsEntry(FIRST, List.of(1, 2, 5));
+        assertThat(plan.without(3, Map.of())).containsEntry(FIRST, List.of(1, 2, 5));
     }
 
     @Test
@@ -75,6 +77,42 @@ class ReassignmentPlanTest {
                 Map.of(FIRST, List.of(1, 2, 3), SECOND, List.of(1, 2, 3)));
 
         assertThat(plan.toward(4, 100).values()).containsExactly(List.of(1, 4, 3));
+    }
+
+    @Test
+    void a_broker_in_another_region_takes_replicas_of_a_single_region_only_from_internal_topics() {
+        TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
+        List<Integer> inEu = List.of(1, 2, 3);
+        ReassignmentPlan plan = new ReassignmentPlan(
+                sites(Map.of(1, "eu", 2, "eu", 3, "eu", 4, "us")), Map.of(FIRST, inEu, SECOND, inEu, offsets, inEu));
+
+        assertThat(plan.toward(4, 100)).containsOnlyKeys(offsets);
+    }
+
+    @Test
+    void a_partition_in_one_region_gets_its_replacement_there() {
+        ReassignmentPlan plan = new ReassignmentPlan(
+                sites(Map.of(1, "eu", 2, "eu", 4, "us", 5, "eu")), Map.of(FIRST, List.of(1, 2, 3)));
+
+        assertThat(plan.without(3, sites(Map.of(3, "eu")))).containsEntry(FIRST, List.of(1, 2, 5));
+    }
+
+    @Test
+    void a_preferred_leader_is_replaced_at_home() {
+        ReassignmentPlan plan = new ReassignmentPlan(
+                sites(Map.of(1, "us", 2, "ap", 4, "sa", 5, "eu")), Map.of(FIRST, List.of(3, 1, 2), SECOND, List.of(3)));
+
+        assertThat(plan.without(3, sites(Map.of(3, "eu"))))
+                .containsEntry(FIRST, List.of(5, 1, 2))
+                .containsEntry(SECOND, List.of(5));
+    }
+
+    @Test
+    void without_a_free_broker_at_home_only_a_follower_leaves_it() {
+        ReassignmentPlan plan =
+                new ReassignmentPlan(sites(Map.of(1, "eu", 2, "eu", 4, "us")), Map.of(FIRST, List.of(3, 1, 2)));
+
+        assertThat(plan.without(3, sites(Map.of(3, "eu")))).containsEntry(FIRST, List.of(1, 2, 4));
     }
 
     private static Map<Integer, Site> sites(Map<Integer, String> racks) {

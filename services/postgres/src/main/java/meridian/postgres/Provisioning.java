@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
 import meridian.cluster.Survival;
-import meridian.cluster.VoterPlacement;
 import meridian.component.Buckets;
 import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Database;
@@ -59,12 +59,10 @@ record Provisioning(Instances host, Frontend frontend) {
 
     private Spec usual() {
         Cluster cluster = host.node().cluster();
-        long regions = cluster.members().stream()
-                .map(member -> member.site().region())
-                .distinct()
-                .count();
-        Survival several = regions >= VoterPlacement.DOMAINS ? Survival.REGION : Survival.ZONE;
-        return Spec.usual(cluster.self().region(), cluster.members().size() == 1 ? Survival.NONE : several);
+        return Spec.usual(
+                cluster.self().region(),
+                Survival.defaultFor(
+                        cluster.members().stream().map(ClusterMember::site).toList()));
     }
 
     /** Returns when it commits. An existing database is left as it is. */

@@ -3,7 +3,6 @@ package meridian.cli.application;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.base.Poll;
 import meridian.cli.ConfigProblems;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
@@ -37,11 +36,7 @@ abstract class ApplicationCommand extends RemoteCommand {
 
     final ApplyPlan plan(ClusterConnection cluster, Path file, boolean singleNode) {
         String yaml = read(file);
-        // Nodes announce their sites shortly after their first start.
-        Poll.until(
-                cluster.timeout(),
-                () -> ApplicationApi.LIST.send(cluster, true).sites().stream()
-                        .noneMatch(site -> site.region().isEmpty()));
+        ApplicationApi.awaitSites(cluster);
         Inventory inventory = ApplicationApi.LIST.send(cluster, true);
         try {
             return new ApplyPlan(

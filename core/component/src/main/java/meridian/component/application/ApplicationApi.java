@@ -3,10 +3,12 @@ package meridian.component.application;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.base.Poll;
 import meridian.cluster.Site;
 import meridian.command.ApiCall;
+import meridian.command.ClusterConnection;
 
-/** The record of which resources belong to which application. Only for root. */
+/** The record of which resources belong to which application. Only for root, except {@link #SITES}. */
 public final class ApplicationApi {
     public static final String COMPONENT = "applications";
     public static final ApiCall<Boolean, Inventory> LIST =
@@ -24,7 +26,26 @@ public final class ApplicationApi {
     public static final ApiCall<Integer, Boolean> PORT_IS_FREE =
             new ApiCall<>(COMPONENT, "port-is-free", Integer.class, Boolean.class);
 
+    public static final ApiCall<Boolean, Sites> SITES = new ApiCall<>(COMPONENT, "sites", Boolean.class, Sites.class);
+
     private ApplicationApi() {}
+
+    /** Nodes announce their sites shortly after their first start. */
+    public static Sites awaitSites(ClusterConnection cluster) {
+        Poll.until(cluster.timeout(), () -> SITES.send(cluster, true).isComplete());
+        return SITES.send(cluster, true);
+    }
+
+    /** @param localRegion of the responding node */
+    public record Sites(String localRegion, List<Site> members) {
+        public List<Site> announced() {
+            return members.stream().filter(site -> !site.region().isEmpty()).toList();
+        }
+
+        private boolean isComplete() {
+            return announced().size() == members.size();
+        }
+    }
 
     /** @param resources their {@link FileSection#id ids} */
     public record Application(String name, String home, String survive, Set<String> resources) {

@@ -76,6 +76,18 @@ public final class YamlTree {
         return value.getTag().equals(Tag.NULL) ? null : ConfigFile.shown(value);
     }
 
+    /** Sets a top-level key. If it can be appended, the text keeps its lines and comments. */
+    public static String withKey(String yaml, String key, Object value) {
+        Map<String, Object> content = new YamlTree(yaml).content();
+        content.put(key, value);
+        String appended = yaml + (yaml.endsWith("\n") ? "" : "\n") + write(Map.of(key, value));
+        try {
+            return new YamlTree(appended).content.equals(content) ? appended : write(content);
+        } catch (InvalidConfigException _) {
+            return write(content);
+        }
+    }
+
     /** With one key per line. */
     public static String write(Map<String, ?> content) {
         DumperOptions options = new DumperOptions();

@@ -3,7 +3,6 @@ package meridian.spaces.command;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.Failure;
-import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SetReadLeasesRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -26,35 +25,21 @@ final class AlterCommand extends SpaceCommand {
     @Option(names = "--read-leases", negatable = true, description = READ_LEASES)
     private @Nullable Boolean readLeases;
 
-    /** For scripts from before {@code space move}. */
-    @Option(names = "--home", hidden = true, description = "The leader's region.")
-    private @Nullable String home;
-
     AlterCommand(CommandContext context) {
         super(context);
     }
 
     @Override
     protected void run(ClusterConnection cluster) {
-        if (readLeases == null && home == null) {
+        if (readLeases == null) {
             throw new Failure("There is nothing to change: add --read-leases or --no-read-leases.");
         }
-        if (readLeases != null) {
-            cluster.spaces()
-                    .setReadLeases(SetReadLeasesRequest.newBuilder()
-                            .setName(name)
-                            .setEnabled(readLeases)
-                            .build());
-            screen.remark("Read leases are " + (readLeases ? "on" : "off") + " in space " + name + ".");
-        }
-        if (home != null) {
-            awaitRegions(cluster);
-            cluster.spaces()
-                    .setHome(SetHomeRequest.newBuilder()
-                            .setName(name)
-                            .setHome(home)
-                            .build());
-            screen.remark("Space " + name + MoveCommand.describe(home));
-        }
+
+        cluster.spaces()
+                .setReadLeases(SetReadLeasesRequest.newBuilder()
+                        .setName(name)
+                        .setEnabled(readLeases)
+                        .build());
+        screen.remark("Read leases are " + (readLeases ? "on" : "off") + " in space " + name + ".");
     }
 }

@@ -44,7 +44,7 @@ final class MoveCommand extends SpaceCommand {
         super(context);
     }
 
-    static String describe(String home) {
+    private static String describe(String home) {
         return home.isEmpty() ? " has no home now." : " moves to " + home + ".";
     }
 

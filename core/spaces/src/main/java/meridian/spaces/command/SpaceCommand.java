@@ -6,13 +6,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.Machine;
+import meridian.cluster.VoterPlacement;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
@@ -23,6 +23,7 @@ import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.component.Formats;
 import meridian.component.ImpactReport;
+import meridian.component.application.PlacementOptions;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.RegionStatus;
@@ -32,8 +33,8 @@ import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.spaces.SpaceHealthText;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -184,18 +185,8 @@ public abstract class SpaceCommand extends RemoteCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
         private String name = "";
 
-        @Option(
-                names = "--home",
-                paramLabel = "REGION",
-                description = "The leader's region (default: that of the contacted node).")
-        private String home = "";
-
-        @Option(
-                names = "--survive",
-                paramLabel = "LOSS",
-                description =
-                        "The failure to survive: region, zone or none (default: region where there are three, else zone).")
-        private @Nullable String survive;
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
 
         @Option(names = "--port", paramLabel = "PORT", description = "A dedicated port, for plain etcd clients.")
         private int port;
@@ -226,7 +217,8 @@ public abstract class SpaceCommand extends RemoteCommand {
         @Option(
                 names = "--copies",
                 paramLabel = "N",
-                description = "Replicas of each key: 1, 3 or 5 (default: 3 if sharded, else one on every node).")
+                description =
+                        "Replicas of each key: 3 or 5, or 1 with --survive none (default: 3 if sharded, else one on every node).")
         private int copies;
 
         @Option(names = "--read-leases", description = READ_LEASES)
@@ -238,12 +230,13 @@ public abstract class SpaceCommand extends RemoteCommand {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            String usual = awaitRegions(cluster).getRegionsCount() < 3 ? "zone" : "region";
+            awaitRegions(cluster);
+            VoterPlacement wanted = placement.resolve(cluster);
             cluster.spaces()
                     .createSpace(CreateSpaceRequest.newBuilder()
                             .setName(name)
-                            .setHome(home)
-                            .setSurvive(Objects.requireNonNullElse(survive, copies == 1 ? "none" : usual))
+                            .setHome(wanted.home())
+                            .setSurvive(wanted.survival().word())
                             .setSharded(sharded)
                             .setCopies(copies)
                             .setReadLeases(readLeases)

@@ -4,18 +4,24 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
+import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.component.Formats;
+import meridian.component.application.ApplicationApi;
+import meridian.component.application.PlacementOptions;
+import meridian.server.config.YamlTree;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -65,18 +71,48 @@ public final class ScaleCommands {
     @Command(
             name = "apply",
             description = "Creates or updates a target.",
-            footer = {"", "Examples:", "  meridian scale apply shop.yaml"})
+            footer = {
+                "",
+                "Examples:",
+                "  meridian scale apply shop.yaml",
+                "  meridian scale apply shop.yaml --home eu --survive region"
+            })
     private static final class Apply extends RemoteCommand {
         @Parameters(paramLabel = "FILE", description = "The target file, or - for standard input.")
         private Path file = Path.of("");
+
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
 
         Apply(CommandContext context) {
             super(context);
         }
 
+        private String placed(ClusterConnection cluster, String text) {
+            try {
+                return YamlTree.withKey(text, TargetResource.REGIONS, regions(cluster, Target.parse(text)));
+            } catch (IllegalArgumentException e) {
+                throw new Failure(String.valueOf(e.getMessage()), e);
+            }
+        }
+
+        private List<String> regions(ClusterConnection cluster, Target target) {
+            if (target.workload() instanceof ProcessSpec) {
+                return TargetResource.regions(
+                        target,
+                        placement.resolve(cluster),
+                        ApplicationApi.awaitSites(cluster).announced());
+            }
+            if (placement.survival().isPresent()) {
+                throw new Failure("Only the process driver places instances: remove --survive.");
+            }
+            return placement.home().stream().toList();
+        }
+
         @Override
         protected void run(ClusterConnection cluster) {
-            ScaleApi.Applied applied = ScaleApi.APPLY.send(cluster, read(file));
+            ScaleApi.Applied applied =
+                    ScaleApi.APPLY.send(cluster, placement.isGiven() ? placed(cluster, read(file)) : read(file));
             screen.print((applied.created() ? "Created" : "Updated") + " target \"" + applied.name() + "\" in "
                     + Formats.list(applied.regions()) + (applied.paused() ? ". It stays paused." : "."));
         }

@@ -1,6 +1,7 @@
 package meridian.autoscale.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -10,6 +11,7 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.EmbeddedFile;
@@ -18,6 +20,8 @@ import meridian.component.application.ResourceType;
 
 /** The autoscaling targets of an application file. */
 public final class TargetResource implements ResourceType<EmbeddedFile> {
+    static final String REGIONS = "regions";
+
     @Override
     public FileSection section() {
         return new FileSection("scale", "target", FileSection.Content.STATELESS);
@@ -31,15 +35,16 @@ public final class TargetResource implements ResourceType<EmbeddedFile> {
     @Override
     public EmbeddedFile parse(Declaration declaration) {
         EmbeddedFile file = EmbeddedFile.of(declaration);
-        boolean isProcess = Target.parse(file.text(declaration.name())).workload() instanceof ProcessSpec;
-        Stream<String> others = isProcess && declaration.inherited().survival() == Survival.REGION
-                ? declaration.sites().stream().map(Site::region).sorted()
+        Target target = Target.parse(file.text(declaration.name()));
+        return file.withDefault(REGIONS, regions(target, declaration.inherited(), declaration.sites()));
+    }
+
+    /** The home comes first, because the first region also serves those without instances. */
+    static List<String> regions(Target target, VoterPlacement placement, List<Site> sites) {
+        Stream<String> others = target.workload() instanceof ProcessSpec && placement.survival() == Survival.REGION
+                ? sites.stream().map(Site::region).sorted()
                 : Stream.empty();
-        return file.withDefault(
-                "regions",
-                Stream.concat(Stream.of(declaration.inherited().home()), others)
-                        .distinct()
-                        .toList());
+        return Stream.concat(Stream.of(placement.home()), others).distinct().toList();
     }
 
     @Override

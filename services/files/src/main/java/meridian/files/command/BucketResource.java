@@ -58,15 +58,28 @@ public final class BucketResource implements ResourceType<BucketResource.Spec> {
 
     @Override
     public Spec parse(Declaration declaration) {
-        Spec spec = declaration.read((fields, placement) -> Spec.of(
-                placement.survival() == Survival.REGION ? "" : placement.home(),
-                readVersioning(fields),
-                declaration.sites()));
+        Spec spec = declaration.read(
+                (fields, placement) -> Spec.of(location(placement), readVersioning(fields), declaration.sites()));
         Buckets.nameError(declaration.name()).ifPresent(error -> {
             throw new Failure(error);
         });
         Declaration.require(!declaration.name().equals(SYSTEM), "the name is reserved");
         return spec;
+    }
+
+    /** S3's location constraint: the region of all replicas, or empty to spread them. */
+    static String location(VoterPlacement placement) {
+        return placement.survival() == Survival.REGION ? "" : placement.home();
+    }
+
+    static void create(S3Client s3, ObjectName bucket, String location) {
+        s3.call(
+                "PUT",
+                bucket,
+                Map.of(),
+                new Xml("CreateBucketConfiguration")
+                        .add("LocationConstraint", location)
+                        .document());
     }
 
     private static boolean readVersioning(Fields fields) {
@@ -115,13 +128,7 @@ public final class BucketResource implements ResourceType<BucketResource.Spec> {
         ObjectName bucket = new ObjectName(name, "");
         withClient(context, s3 -> {
             if (current.isEmpty()) {
-                s3.call(
-                        "PUT",
-                        bucket,
-                        Map.of(),
-                        new Xml("CreateBucketConfiguration")
-                                .add("LocationConstraint", wanted.home)
-                                .document());
+                create(s3, bucket, wanted.home);
             }
             if (current.isPresent() || wanted.versioning) {
                 s3.call(

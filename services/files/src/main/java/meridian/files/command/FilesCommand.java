@@ -15,6 +15,7 @@ import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
+import meridian.component.application.PlacementOptions;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
@@ -114,17 +115,18 @@ private static final String SCHEME = "s3://";
     @Command(
             name = "mb",
             description = "Creates a bucket.",
-            footer = {"", "Examples:", "  meridian files mb s3://photos", "  meridian files mb s3://invoices --home eu"
+            footer = {
+                "",
+                "Examples:",
+                "  meridian files mb s3://photos",
+                "  meridian files mb s3://invoices --home eu --survive zone"
             })
     static final class MakeBucket extends FilesCommand {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET.")
         private String url = "";
 
-        @Option(
-                names = "--home",
-                paramLabel = "REGION",
-                description = "The region of its replicas (default: one in each of three regions).")
-        private String home = "";
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
 
         MakeBucket(CommandContext context) {
             super(context);
@@ -132,14 +134,14 @@ private static final String SCHEME = "s3://";
 
         @Override
         void run() {
-            options.with(s3 -> s3.call(
-                    "PUT",
-                    name(url).with(""),
-                    Map.of(),
-                    new Xml("CreateBucketConfiguration")
-                            .add("LocationConstraint", home)
-                            .document()));
+            String location =
+                    placement.isGiven() ? BucketResource.location(options.remote.with(placement::resolve)) : "";
+            options.with(s3 -> BucketResource.create(s3, name(url).with(""), location));
             screen.remark("Created bucket " + url + ".");
+            if (location.isEmpty() && placement.home().isPresent()) {
+                screen.remark(
+                        "Its replicas are in three regions, and its leader is that of the space meridian-files. Only --survive zone or none keeps a bucket at home.");
+            }
         }
     }
 

@@ -23,7 +23,7 @@ final class FilesOptions {
     private static final int PORT = 9000;
 
     @Mixin
-    private final Remote remote;
+    final Remote remote;
 
     private final PasswordSource passwords;
 

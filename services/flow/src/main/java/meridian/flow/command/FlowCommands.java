@@ -7,9 +7,13 @@ import java.util.Map;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.Failure;
 import meridian.command.Screen;
+import meridian.component.application.Declaration;
+import meridian.component.application.PlacementOptions;
 import meridian.flow.FlowApi;
 import meridian.pipeline.PipelineFile;
+import meridian.server.config.YamlTree;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -130,14 +134,32 @@ public final class FlowCommands {
         @Mixin
         private final FlowCommand.Wait wait = new FlowCommand.Wait();
 
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
+
         Run(CommandContext context) {
             super(context);
+        }
+
+        private String placed(String text) {
+            if (placement.survival().isPresent()) {
+                throw new Failure(
+                        "A pipeline survives what its sources, sinks and checkpoints survive: remove --survive.");
+            }
+            try {
+                return placement
+                        .home()
+                        .map(home -> YamlTree.withKey(text, Declaration.HOME, home))
+                        .orElse(text);
+            } catch (IllegalArgumentException e) {
+                throw new Failure(String.valueOf(e.getMessage()), e);
+            }
         }
 
         @Override
         protected void run(ClusterConnection cluster) {
             FlowApi.Checked deployed =
-                    send(cluster, FlowApi.RUN, new FlowApi.Deploy(read(file), flink, discardState, replay));
+                    send(cluster, FlowApi.RUN, new FlowApi.Deploy(placed(read(file)), flink, discardState, replay));
             StatusText.print(deployed, screen);
             screen.print("Deployed version " + deployed.version() + " of pipeline \"" + deployed.name() + "\".");
             wait.forPipeline(cluster, deployed.name(), screen);

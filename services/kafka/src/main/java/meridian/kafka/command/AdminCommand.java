@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import meridian.cluster.VoterPlacement;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
+import meridian.component.application.PlacementOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import picocli.CommandLine.Mixin;
 
@@ -40,24 +41,34 @@ abstract class AdminCommand implements Callable<Integer> {
 
     abstract void run(Admin admin);
 
+    /** Without placement options, Kafka spreads the leaders and the replicas. */
+    final void create(Admin admin, List<NewTopic> topics, PlacementOptions options) {
+        if (options.isGiven()) {
+            VoterPlacement placement = connection.remote.with(options::resolve);
+            create(
+                    admin,
+                    topics.stream()
+                            .map(topic -> placed(admin, topic, placement))
+                            .toList());
+        } else {
+            create(admin, topics);
+        }
+    }
+
+    private NewTopic placed(Admin admin, NewTopic topic, VoterPlacement placement) {
+        // Only the brokers know the default number of partitions.
+        NewTopic probe = new NewTopic(topic.name(), topic.numPartitions(), (short) 1);
+        int partitions = KafkaOptions.get(create(admin, List.of(probe), new CreateTopicsOptions().validateOnly(true))
+                .numPartitions(topic.name()));
+        return new NewTopic(topic.name(), HomeAssignment.assign(admin, placement, partitions)).configs(topic.configs());
+    }
+
     final void create(Admin admin, List<NewTopic> topics) {
         create(admin, topics, new CreateTopicsOptions());
     }
 
-    /** At the first use of Kafka, waits until the responding broker knows this many brokers. */
-    static List<Node> brokers(Admin admin, int wanted) {
-        for (int polls = 0; true; polls++) {
-            List<Node> brokers =
-                    List.copyOf(KafkaOptions.get(admin.describeCluster().nodes()));
-            if (brokers.size() >= wanted || polls == POLLS_MAX) {
-                return brokers;
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-        }
-    }
-
     /** At the first use of Kafka one broker responds while others are still starting. */
-    final CreateTopicsResult create(Admin admin, List<NewTopic> topics, CreateTopicsOptions options) {
+    private CreateTopicsResult create(Admin admin, List<NewTopic> topics, CreateTopicsOptions options) {
         for (int polls = 0; true; polls++) {
             try {
                 CreateTopicsResult result = admin.createTopics(topics, options);

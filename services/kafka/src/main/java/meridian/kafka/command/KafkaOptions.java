@@ -25,7 +25,7 @@ final class KafkaOptions {
     private static final int PORT = 9092;
 
     @Mixin
-    private final Remote remote;
+    final Remote remote;
 
     @Option(
             names = "--bootstrap-server",

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.command.Screen;
+import meridian.component.application.PlacementOptions;
 import meridian.kafka.delay.DelayRelay;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -13,6 +14,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,6 +44,9 @@ abstract class QueueCommand extends AdminCommand {
         @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions (default: 1).")
         private @Nullable Integer partitions;
 
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
+
         Create(KafkaOptions connection, Screen screen) {
             super(connection, screen);
         }
@@ -56,7 +61,8 @@ abstract class QueueCommand extends AdminCommand {
                             topic(name + DelayRelay.DELAYED).configs(forEver),
                             topic(name + DelayRelay.DEAD)
                                     .configs(Map.of(
-                                            "retention.ms", "-1", "errors.deadletterqueue.group.enable", "true"))));
+                                            "retention.ms", "-1", "errors.deadletterqueue.group.enable", "true"))),
+                    placement);
             List<AlterConfigOp> reading = Map.of(
                             "share.auto.offset.reset", "earliest",
                             "errors.deadletterqueue.topic.name", name + DelayRelay.DEAD,

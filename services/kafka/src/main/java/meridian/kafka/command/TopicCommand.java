@@ -12,11 +12,10 @@ import java.util.stream.Collectors;
 import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Screen;
+import meridian.component.application.PlacementOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -25,6 +24,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,7 +56,7 @@ abstract class TopicCommand extends AdminCommand {
                 "faster, but the last acknowledged messages are lost if they lose power together.",
                 "",
                 "Examples:",
-                "  meridian kafka topic create orders --partitions 12",
+                "  meridian kafka topic create orders --partitions 12 --home eu --survive region",
                 "  meridian kafka topic create clicks --no-fsync --set retention.ms=86400000"
             })
     static final class Create extends TopicCommand {
@@ -66,20 +66,11 @@ abstract class TopicCommand extends AdminCommand {
         @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions (default: 1).")
         private @Nullable Integer partitions;
 
-        @Option(
-                names = "--replicas",
-                paramLabel = "N",
-                description = "The replication factor (default: 3, or all nodes if fewer).")
-        private @Nullable Short replicas;
-
         @Option(names = "--no-fsync", description = "Acknowledge messages before they are on disk.")
         private boolean unsafe;
 
-        @Option(
-                names = "--home",
-                paramLabel = "REGION",
-                description = "The region of its partition leaders (default: any).")
-        private String home = "";
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
 
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
         private Map<String, String> settings = Map.of();
@@ -90,20 +81,9 @@ abstract class TopicCommand extends AdminCommand {
 
         @Override
         void run(Admin admin) {
-            NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+            NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.empty())
                     .configs(settings(settings, unsafe ? Boolean.FALSE : null));
-            if (!home.isEmpty()) {
-                CreateTopicsResult usual = create(admin, List.of(topic), new CreateTopicsOptions().validateOnly(true));
-                topic = new NewTopic(
-                                name,
-                                new HomeAssignment(
-                                                home, brokers(admin, KafkaOptions.get(usual.replicationFactor(name))))
-                                        .replicas(
-                                                KafkaOptions.get(usual.numPartitions(name)),
-                                                KafkaOptions.get(usual.replicationFactor(name))))
-                        .configs(topic.configs());
-            }
-            create(admin, List.of(topic));
+            create(admin, List.of(topic), placement);
             screen.remark("Created topic \"" + name + "\".");
         }
     }
@@ -228,7 +208,7 @@ abstract class TopicCommand extends AdminCommand {
         @Override
         void run(Admin admin) {
             if (partitions != null) {
-                KafkaOptions.get(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
+                KafkaOptions.get(admin.createPartitions(Map.of(name, increase(admin, partitions)))
                         .all());
             }
             List<AlterConfigOp> changes = settings(settings, fsync).entrySet().stream()
@@ -241,6 +221,16 @@ abstract class TopicCommand extends AdminCommand {
                         .all());
             }
             screen.remark("Changed " + name + ".");
+        }
+
+        private NewPartitions increase(Admin admin, int total) {
+            List<List<String>> regions = TopicResource.regions(admin, name);
+            return HomeAssignment.like(
+                            regions,
+                            List.copyOf(KafkaOptions.get(admin.describeCluster().nodes())))
+                    .map(home -> home.replicas(total, regions.getFirst().size()).tailMap(regions.size()))
+                    .map(added -> NewPartitions.increaseTo(total, List.copyOf(added.values())))
+                    .orElseGet(() -> NewPartitions.increaseTo(total));
         }
     }
 

@@ -1,8 +1,6 @@
 package meridian.kafka.command;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,17 +9,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import meridian.base.Poll;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
-import meridian.command.Failure;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.FileSection;
 import meridian.component.application.ResourceType;
+import meridian.kafka.InternalTopics;
 import meridian.kafka.Rack;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -33,13 +29,11 @@ import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 
 /** The topics of an application file. Kafka stores no placement, so it is derived from the replicas. */
 public final class TopicResource implements ResourceType<TopicResource.Spec> {
-    private static final Duration BROKERS_TIMEOUT = Duration.ofMinutes(2);
 
     /** @param home empty if the preferred leaders are in several regions */
     public record Spec(String home, String survive, int partitions, Map<String, String> settings) {}
@@ -57,7 +51,7 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
     @Override
     public Spec parse(Declaration declaration) {
         Spec spec = declaration.read(TopicResource::read);
-        Declaration.require(!isReserved(declaration.name()), "the name is reserved");
+        Declaration.require(!InternalTopics.contains(declaration.name()), "the name is reserved");
         return spec;
     }
 
@@ -73,10 +67,6 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
                 fields.namedValues("settings", Kinds.TEXT, "Topic settings, by their names in Kafka."));
     }
 
-    private static boolean isReserved(String name) {
-        return name.startsWith("meridian-") || name.startsWith("__");
-    }
-
     private static Admin admin(ApplyContext context) {
         return new KafkaOptions(
                         context.remote(),
@@ -89,7 +79,7 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
     public Set<String> names(ApplyContext context) {
         try (Admin admin = admin(context)) {
             return KafkaOptions.get(admin.listTopics().names()).stream()
-                    .filter(name -> !isReserved(name))
+                    .filter(name -> !InternalTopics.contains(name))
                     .collect(Collectors.toSet());
         }
     }
@@ -97,16 +87,7 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
     @Override
     public Spec get(ApplyContext context, String name) {
         try (Admin admin = admin(context)) {
-            List<List<String>> regions =
-                    KafkaOptions.get(admin.describeTopics(List.of(name))
-                                    .topicNameValues()
-                                    .get(name))
-                            .partitions()
-                            .stream()
-                            .map(partition -> partition.replicas().stream()
-                                    .map(broker -> site(broker).region())
-                                    .toList())
-                            .toList();
+            List<List<String>> regions = regions(admin, name);
             List<String> homes = regions.stream().map(List::getFirst).distinct().toList();
             return new Spec(
                     homes.size() == 1 ? homes.getFirst() : "",
@@ -119,11 +100,18 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
         }
     }
 
-    private static Site site(Node broker) {
-        if (!broker.hasRack()) {
-            throw new Failure("Broker " + broker.id() + " is down, so the placement of its topics is unknown.");
-        }
-        return Rack.parse(broker.id(), broker.rack());
+    /** Of the replicas of each partition; empty for the replica of a broker that was removed. */
+    static List<List<String>> regions(Admin admin, String topic) {
+        Map<Integer, Site> sites = KafkaOptions.get(Rack.ofBrokers(admin));
+        return KafkaOptions.get(
+                        admin.describeTopics(List.of(topic)).topicNameValues().get(topic))
+                .partitions()
+                .stream()
+                .map(partition -> partition.replicas().stream()
+                        .map(broker -> sites.getOrDefault(broker.id(), Rack.siteOf(broker))
+                                .region())
+                        .toList())
+                .toList();
     }
 
     /** @param regions of a partition's replicas */
@@ -199,24 +187,9 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
         return Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes.values());
     }
 
-    /** At the first use of Kafka, waits for the brokers that are still starting. */
     private static SortedMap<Integer, List<Integer>> assignment(Admin admin, Spec spec) {
-        VoterPlacement placement = new VoterPlacement(spec.home, Survival.parse(spec.survive));
-        List<Node> brokers = new ArrayList<>();
-        boolean enough = Poll.until(BROKERS_TIMEOUT, () -> {
-            brokers.clear();
-            brokers.addAll(KafkaOptions.get(admin.describeCluster().nodes()));
-            return placement
-                    .lack(brokers.stream().map(TopicResource::site).toList())
-                    .isEmpty();
-        });
-        if (!enough) {
-            throw new Failure("Too few brokers are running for its placement.");
-        }
-        brokers.removeIf(broker -> placement.survival() != Survival.REGION
-                && !site(broker).region().equals(spec.home));
-        return new TreeMap<>(new HomeAssignment(spec.home, brokers)
-                .replicas(spec.partitions, placement.survival() == Survival.NONE ? 1 : VoterPlacement.DOMAINS));
+        return HomeAssignment.assign(
+                admin, new VoterPlacement(spec.home, Survival.parse(spec.survive)), spec.partitions);
     }
 
     @Override

@@ -15,6 +15,18 @@ class HomeAssignmentTest {
             .toList();
 
     @Test
+    void further_partitions_are_placed_like_the_existing_ones() {
+        assertThat(HomeAssignment.like(List.of(List.of("r1", "r1")), BROKERS)
+                        .orElseThrow()
+                        .replicas(2, 2))
+                .containsEntry(1, List.of(4, 1));
+        assertThat(HomeAssignment.like(List.of(List.of("r1", "r2")), BROKERS))
+                .contains(new HomeAssignment("r1", BROKERS));
+        assertThat(HomeAssignment.like(List.of(List.of("r1"), List.of("r2")), BROKERS))
+                .isEmpty();
+    }
+
+    @Test
     void leaders_share_the_home_and_each_region_has_a_replica() {
         Collection<List<Integer>> all =
                 new HomeAssignment("r1", BROKERS).replicas(4, 3).values();

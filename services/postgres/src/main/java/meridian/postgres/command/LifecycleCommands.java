@@ -4,14 +4,17 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import meridian.base.Machine;
+import meridian.cluster.Survival;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.component.Formats;
+import meridian.component.application.PlacementOptions;
 import meridian.postgres.SqlApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The commands that create, back up, restore and delete a database. */
@@ -19,23 +22,20 @@ final class LifecycleCommands {
     private LifecycleCommands() {}
 
     abstract static class Placed extends DatabaseCommand {
-        @Option(
-                names = "--home",
-                paramLabel = "REGION",
-                description = "The region of the primary (default: the node's, or the source's).")
-        @Nullable
-        String home;
-
-        @Option(
-                names = "--survive",
-                paramLabel = "LOSS",
-                description =
-                        "The failure to survive: region, zone or none (default: the source's; region where there are three; none on a single node; else zone).")
-        @Nullable
-        String survive;
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
 
         Placed(CommandContext context) {
             super(context);
+        }
+
+        /** The node adds the defaults, which for a copy are those of its source. */
+        SqlApi.Create creation(String database, @Nullable Integer major) {
+            return new SqlApi.Create(
+                    database,
+                    placement.home().orElse(null),
+                    placement.survival().map(Survival::word).orElse(null),
+                    major);
         }
 
         void finish(ClusterConnection cluster, String verb, String database) {
@@ -72,7 +72,7 @@ final class LifecycleCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            SqlApi.CREATE.send(cluster, new SqlApi.Create(name, home, survive, major));
+            SqlApi.CREATE.send(cluster, creation(name, major));
             finish(cluster, "Created", name);
         }
     }
@@ -109,8 +109,8 @@ final class LifecycleCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            SqlApi.Recover request = new SqlApi.Recover(
-                    name, time == null ? null : instant(time), new SqlApi.Create(copy, home, survive, null));
+            SqlApi.Recover request =
+                    new SqlApi.Recover(name, time == null ? null : instant(time), creation(copy, null));
             if (!SqlApi.RESTORE.send(new ClusterConnection(cluster.channel(), RESTART_TIMEOUT), request)) {
                 screen.remark("The primary could not archive its last commits, so the copy may lack them.");
             }
