@@ -1,7 +1,5 @@
 package meridian.node;
 
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -38,14 +36,7 @@ final class Applications {
         api.local(
                 ApplicationApi.SITES,
                 (_, _) -> new ApplicationApi.Sites(node.cluster().self().region(), sites()));
-        api.local(ApplicationApi.PORT_IS_FREE, (request, port) -> {
-            request.requireRoot("");
-            try (ServerSocket _ = new ServerSocket(port)) {
-                return true;
-            } catch (IOException _) {
-                return false;
-            }
-        });
+
         api.audited(ApplicationApi.CLAIM, (request, application) -> change(request, application, Set::addAll));
         api.audited(ApplicationApi.RELEASE, (request, application) -> change(request, application, Set::removeAll));
     }

@@ -212,6 +212,7 @@ public final class Node implements AutoCloseable {
                 ports.disk());
         context.offer(NodeReport.class, status);
         new Applications(context).register();
+        PortCheck.register(context, config);
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         add(ImpactReport.COMPONENT, new ImpactSurvey(context, running, this::statuses));

@@ -31,6 +31,8 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
+import meridian.component.UserApi;
+import meridian.component.application.Quota;
 import meridian.net.Service;
 import meridian.paxos.Proposer;
 import meridian.protocol.CreateSpaceRequest;
@@ -118,6 +120,13 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     void start(Metrics metrics) throws InterruptedException {
         first.control().afterAccessChanges(this::spreadAccess);
+        Quota.serve(
+                new UserApi(node),
+                QUOTA,
+                () -> new Quota(
+                        "spaces.max",
+                        changes.config().max(),
+                        first.catalogue().spaces().size()));
         metrics.observe(this::overview)
                 .gauge(
                         "meridian.spaces",

@@ -5,6 +5,8 @@ import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.command.ApiCall;
+import meridian.component.application.Quota;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
@@ -31,6 +33,8 @@ public interface Spaces {
     String NAME = "[a-z][a-z0-9-]{0,25}";
 
     int PORT_MAX = 65_000;
+
+    ApiCall<Boolean, Quota> QUOTA = Quota.call("spaces");
 
     /** Ends the refusal of a split that can be requested again shortly. */
     String UNSETTLED = "is still starting, splitting or moving";

@@ -5,6 +5,7 @@ import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.policy.Reading;
 import meridian.command.ApiCall;
+import meridian.component.application.Quota;
 import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian scale} and the console's page. */
@@ -19,6 +20,8 @@ public final class ScaleApi {
     public static final ApiCall<Selection, Boolean> RESUME = call("resume", Selection.class, Boolean.class);
     public static final ApiCall<String, Boolean> DELETE = call("delete", String.class, Boolean.class);
     public static final ApiCall<Tail, String[]> LOGS = call("logs", Tail.class, String[].class);
+
+    public static final ApiCall<Boolean, Quota> QUOTA = Quota.call(APPLY.component());
 
     private ScaleApi() {}
 

@@ -24,6 +24,7 @@ import meridian.cluster.Table;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.UserApi;
+import meridian.component.application.Quota;
 import meridian.server.Refusal;
 
 /** Authorizes and executes the calls of {@link ScaleApi}. */
@@ -70,6 +71,10 @@ final class ScaleOperations {
         api.audited(ScaleApi.DELETE, this::delete);
         api.read(ScaleApi.LIST, (request, _) -> list(request));
         api.read(ScaleApi.SHOW, this::show);
+        Quota.serve(
+                api,
+                ScaleApi.QUOTA,
+                () -> new Quota("autoscale.targets-max", targetsMax, state.all().size()));
         // A process's environment may contain secrets.
         api.read(
                 ScaleApi.FILE,
@@ -127,6 +132,10 @@ final class ScaleOperations {
         boolean paused = node.state().transact(txn -> {
             txn.scan(KeyRange.prefix(Bytes.utf8(ScaleState.TARGETS)), Integer.MAX_VALUE);
             FileErrors errors = new FileErrors(text);
+            errors.require(
+                    state.all().size() < targetsMax || state.find(entry.name()).isPresent(),
+                    "name",
+                    "the cluster has reached autoscale.targets-max (" + targetsMax + ")");
             checkOthers(entry.target(), errors);
             errors.throwIfAny();
             return save(txn, entry);
@@ -186,10 +195,7 @@ final class ScaleOperations {
         List<ScaleState.Entry> others = state.all().stream()
                 .filter(each -> !each.name().equals(target.name()))
                 .toList();
-        errors.require(
-                others.size() < targetsMax || state.find(target.name()).isPresent(),
-                "name",
-                "the cluster has reached autoscale.targets-max (" + targetsMax + ")");
+
         errors.require(
                 target.exclusiveResource().isEmpty()
                         || others.stream()

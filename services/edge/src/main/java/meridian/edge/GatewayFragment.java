@@ -7,9 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import meridian.component.application.Declaration;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
+import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
 
@@ -42,17 +42,20 @@ record GatewayFragment(
         return new GatewayFragment(own, services, routes);
     }
 
-private GatewayFragment plus(GatewayFragment other) {
-        return new GatewayFragment(
-                union("listener", listeners, other.listeners),
-                union("service", services, other.services),
+    private GatewayFragment plus(GatewayFragment other) {
+        Checks checks = new Checks();
+        GatewayFragment both = new GatewayFragment(
+                union("listener", listeners, other.listeners, checks),
+                union("service", services, other.services, checks),
                 Stream.concat(routes.stream(), other.routes.stream()).toList());
+        checks.done();
+        return both;
     }
 
-    private static <T> Map<String, T> union(String noun, Map<String, T> first, Map<String, T> second) {
+    private static <T> Map<String, T> union(String noun, Map<String, T> first, Map<String, T> second, Checks checks) {
         Map<String, T> both = new LinkedHashMap<>(first);
         second.forEach((name, value) ->
-                Declaration.require(both.put(name, value) == null, "the gateway already has a " + noun + " " + name));
+                checks.unless(both.put(name, value) == null, "the gateway already has a " + noun + " " + name));
         return both;
     }
 }

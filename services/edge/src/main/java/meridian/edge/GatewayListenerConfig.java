@@ -5,6 +5,7 @@ import meridian.edge.socket.KeyFiles;
 import meridian.edge.socket.ListenerConfig;
 import meridian.edge.socket.TcpRelayConfig;
 import meridian.edge.socket.UdpRelayConfig;
+import meridian.server.config.Checks;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -31,17 +32,17 @@ public record GatewayListenerConfig(
     public GatewayListenerConfig {
         boolean hasPlainTls =
                 listener.tls().filter(tls -> tls.clients().isEmpty()).isPresent();
-        if (http3
-                && (protocol != Protocol.HTTP
-                        || !hasPlainTls
-                        || listener.proxies().isPresent())) {
-            throw new IllegalArgumentException(
-                    "http3 needs protocol http and tls, without client certificates and proxy-protocol");
-        }
-        if (protocol != Protocol.HTTP && service.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "connections of " + Kind.written(protocol) + " have no routes: say by service: where they go");
-        }
+        new Checks()
+                .unless(
+                        !http3
+                                || (protocol == Protocol.HTTP
+                                        && hasPlainTls
+                                        && listener.proxies().isEmpty()),
+                        "http3 needs protocol http and tls, without client certificates and proxy-protocol")
+                .unless(
+                        protocol == Protocol.HTTP || service.isPresent(),
+                        "connections of " + Kind.written(protocol) + " have no routes: say by service: where they go")
+                .done();
     }
 
     static GatewayListenerConfig read(Fields fields) {

@@ -1,6 +1,7 @@
 package meridian.edge;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import meridian.component.application.ApplyContext;
@@ -10,6 +11,7 @@ import meridian.component.application.FileSection;
 import meridian.component.application.ResourceType;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
+import meridian.server.config.Draft;
 import meridian.server.config.YamlTree;
 
 /** The section {@code gateway} of an application file. */
@@ -28,6 +30,18 @@ final class RoutesResource implements ResourceType<EmbeddedFile> {
     public EmbeddedFile parse(Declaration declaration) {
         ConfigFile.readUntrusted(declaration.yaml(), GatewayFragment::read);
         return EmbeddedFile.of(declaration);
+    }
+
+    @Override
+    public List<Port> ports(Declaration declaration) {
+        Draft<GatewayFragment> draft = ConfigFile.draftUntrusted(declaration.yaml(), GatewayFragment::read);
+        return draft.value().listeners().entrySet().stream()
+                .filter(each -> each.getValue().protocol() != GatewayListenerConfig.Protocol.UDP)
+                .map(each -> new Port(
+                        List.of("listeners", each.getKey(), "address"),
+                        each.getValue().listener().address()))
+                .filter(port -> draft.isValid(String.join(".", port.path())))
+                .toList();
     }
 
     @Override

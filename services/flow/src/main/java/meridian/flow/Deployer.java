@@ -23,7 +23,7 @@ import meridian.server.Refusal;
 
 /** Checks, previews and deploys pipeline files, once the caller's permissions have been checked. */
 final class Deployer {
-    private static final int PIPELINES_MAX = 200;
+
     private static final int VERSIONS_KEPT = 30;
     private static final int PREVIEW_RECORDS_MAX = 10_000;
     private static final int WAITING_MAX = 8;
@@ -79,8 +79,8 @@ final class Deployer {
                     + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
         }
         if (apply) {
-            if (before.isEmpty() && state.all().size() >= PIPELINES_MAX) {
-                throw new Refusal("A cluster has at most " + PIPELINES_MAX + " pipelines.");
+            if (before.isEmpty() && state.all().size() >= FlowApi.PIPELINES_MAX) {
+                throw new Refusal("A cluster has at most " + FlowApi.PIPELINES_MAX + " pipelines.");
             }
             resources.createPermanentTopics(pipeline, topics);
             save(

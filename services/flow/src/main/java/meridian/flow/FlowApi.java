@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian flow}, and the console's data. */
 public final class FlowApi {
+    public static final int PIPELINES_MAX = 200;
     public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>("flow", "check", Deploy.class, Checked.class);
     public static final ApiCall<Declared, Checked> PLAN = new ApiCall<>("flow", "plan", Declared.class, Checked.class);
     public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>("flow", "run", Deploy.class, Checked.class);

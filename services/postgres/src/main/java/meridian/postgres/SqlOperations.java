@@ -18,6 +18,7 @@ import meridian.component.Buckets;
 import meridian.component.Formats;
 import meridian.component.NodeLocality;
 import meridian.component.UserApi;
+import meridian.component.application.Quota;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.Spec;
@@ -50,6 +51,13 @@ final class SqlOperations {
         api.read(SqlApi.LIST, (request, _) -> list(request));
         api.read(SqlApi.STATUS, (request, name) -> status(visible(request, name)));
         api.read(SqlApi.SHOW, this::show);
+        Quota.serve(
+                api,
+                SqlApi.QUOTA,
+                () -> new Quota(
+                        "postgres.databases-max",
+                        host.config().databasesMax(),
+                        catalog.all().size()));
         api.read(SqlApi.ENDPOINT, (_, _) -> endpoint());
         forAdmins(SqlApi.CREATE, SqlApi.Create::name, (_, create) -> {
             provisioning.create(create);

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.base.Spelling;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
+import meridian.server.config.Draft;
 import meridian.server.config.RawSettings;
 
 /** Parses a pipeline file, and finds the errors that need neither SQL nor the cluster. */
@@ -17,13 +18,15 @@ public final class PipelineFile {
 
     private static final int TABLES_MAX = 64;
 
+    private final Draft<Pipeline> draft;
     private final Pipeline pipeline;
     private final Map<String, RawSettings> values;
     private final List<String> lines;
     private final List<String> errors = new ArrayList<>();
 
     private PipelineFile(String text) {
-        this.pipeline = ConfigFile.readUntrusted(text, Pipeline::read);
+        this.draft = ConfigFile.draftUntrusted(text, Pipeline::read);
+        this.pipeline = draft.value();
         this.values = RawSettings.in(text);
         this.lines = text.lines().toList();
     }
@@ -52,17 +55,18 @@ public final class PipelineFile {
     /** @param lineInValue from 1; 0 if it is unknown */
     public String error(String path, int lineInValue, String message) {
         int line = RawSettings.lineOf(values, path);
-        boolean isBlock = lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
+        boolean isBlock = lineInValue > 0 && lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
         return "line " + (line + (isBlock ? lineInValue : 0)) + ": " + path + ": " + message;
     }
 
     private void require(boolean condition, String path, String message) {
-        if (!condition) {
+        if (!condition && draft.isValid(path)) {
             errors.add(error(path, message));
         }
     }
 
     private void validate() {
+        draft.problems().forEach(problem -> errors.add(problem.toString()));
         require(!pipeline.sources().isEmpty(), "sources", "at least one is required");
         require(!pipeline.sinks().isEmpty(), "sinks", "at least one is required");
         require(
@@ -73,7 +77,7 @@ public final class PipelineFile {
                 "name",
                 "a pipeline has at most " + TABLES_MAX + " sources, steps and sinks");
         require(
-                pipeline.schedule().isEmpty() || pipeline.isBatch(),
+                pipeline.schedule().isEmpty() || pipeline.isBatch() || !draft.isValid("sources"),
                 "schedule",
                 "requires that all sources are bounded");
         requireIdentifiers("sources", pipeline.sources());
@@ -173,7 +177,7 @@ public final class PipelineFile {
 
     private void requireKnown(String path, String what, Collection<String> names, Collection<String> known) {
         names.stream()
-                .filter(name -> !known.contains(name))
+                .filter(name -> !known.contains(name) && draft.isValid(path))
                 .forEach(name -> errors.add(error(path, unknown(what, name, known))));
     }
 

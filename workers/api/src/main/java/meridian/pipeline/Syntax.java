@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -50,10 +49,10 @@ public final class Syntax {
         }
     }
 
-    /** @param sample for the schema, which sets no key */
+    /** @param sample the result if no key is set */
     static <T> T oneOf(Fields fields, String keys, T sample, List<Optional<? extends T>> choices) {
         List<T> given = choices.stream().<T>flatMap(Optional::stream).toList();
-        require(given.size() == 1 || fields instanceof Description, "needs exactly one of " + keys);
+        fields.check(given.size() == 1, "", "needs exactly one of " + keys);
         return given.isEmpty() ? sample : given.getFirst();
     }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -16,6 +17,7 @@ import meridian.component.application.FileSection;
 import meridian.component.application.ResourceType;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
+import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -53,26 +55,25 @@ final class ApplicationFile {
 
     /** @param singleNode whether to ignore the file's placement */
     ApplicationFile(String yaml, List<ResourceType<?>> types, List<Site> sites, boolean singleNode) {
-        YamlTree tree = new YamlTree(yaml);
+        this.problems = new FileProblems(yaml);
+        YamlTree tree = problems.file();
         this.content = tree.content();
         this.sites = sites;
         this.singleNode = singleNode;
-        this.problems = new FileProblems(tree);
 
         Map<String, Object> top = tree.content();
         types.forEach(type -> top.remove(type.section().key()));
         String excerpt = YamlTree.write(top);
-        Header fallback = new Header(
-                String.valueOf(top.get("name")),
-                new VoterPlacement(sites.getFirst().region(), Survival.NONE));
-        Optional<Header> given = problems.attempt(
-                List.of(), excerpt, () -> ConfigFile.readUntrusted(excerpt, fields -> Header.read(fields, types)));
-        this.header = given.filter(_ -> !singleNode).orElse(fallback);
-        boolean homeExists = sites.stream().map(Site::region).anyMatch(header.placement.home()::equals);
-        header.placement
-                .lack(sites)
-                .ifPresent(lack -> problems.add(List.of(homeExists ? Declaration.SURVIVE : Declaration.HOME), lack));
-        this.hasValidHeader = problems.isEmpty();
+        Draft<Header> given = ConfigFile.draftUntrusted(excerpt, fields -> Header.read(fields, types));
+        problems.attempt(List.of(), excerpt, given::orThrow);
+        VoterPlacement placement = singleNode || !given.isValid(Declaration.HOME)
+                ? new VoterPlacement(sites.getFirst().region(), Survival.NONE)
+                : given.value().placement;
+        Optional<String> lack = placement.lack(sites);
+        lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
+        this.header = new Header(String.valueOf(top.get("name")), placement);
+        this.hasValidHeader = lack.isEmpty()
+                && Stream.of("name", Declaration.HOME, Declaration.SURVIVE).allMatch(given::isValid);
     }
 
     static ObjectNode schema(List<ResourceType<?>> types) {
@@ -128,6 +129,9 @@ final class ApplicationFile {
 
     private Declaration declare(FileSection section, String name, @Nullable Object value) {
         Map<String, Object> settings = group(path(section, name), value);
+        if (!isSingle(section) && settings.keySet().remove("name")) {
+            problems.add(YamlTree.append(path(section, name), "name"), "its key is its name: remove the key name");
+        }
         if (singleNode) {
             settings.keySet().removeAll(PLACEMENT_KEYS);
         }

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.component.application.ApplicationApi.Application;
 import meridian.component.application.ApplicationApi.Inventory;
@@ -23,6 +24,8 @@ final class ApplyPlan {
     private final Inventory inventory;
     private final ApplyContext context;
     private final Application application;
+    private final DeclaredPorts ports;
+    private final Map<ResourceType<?>, List<String>> created = new LinkedHashMap<>();
     private final List<ResourceChange<?>> declared = new ArrayList<>();
     private final List<ResourceChange<?>> removed = new ArrayList<>();
 
@@ -45,7 +48,10 @@ final class ApplyPlan {
         this.inventory = inventory;
         this.context = connect.apply(ids);
         this.application = file.application(ids);
+        this.ports = new DeclaredPorts(context.cluster(), file.problems());
         sections.forEach(this::compare);
+        // Last, because a component that the comparison has started may have created a space.
+        created.forEach(this::checkQuota);
         file.problems().throwIfAny();
         RoleResource.requireNoOtherPermissions(context.cluster(), application.name());
     }
@@ -85,35 +91,81 @@ final class ApplyPlan {
         undeclared.forEach(name -> removed.add(new ResourceChange<>(type, name, find.apply(name), Optional.empty())));
         for (Declaration each : declarations) {
             List<String> path = ApplicationFile.path(type.section(), each.name());
-            Optional<S> current = find.apply(each.name());
-            file.problems()
-                    .attempt(
-                            path,
-                            each.yaml(),
-                            () -> check(
-                                    path,
-                                    new ResourceChange<>(type, each.name(), current, Optional.of(type.parse(each)))))
-                    .ifPresent(declared::add);
+            Optional<String> nameProblem = type.nameProblem(each.name());
+            nameProblem.ifPresent(problem -> file.problems().add(path, problem));
+            Optional<S> wanted = file.problems().attempt(path, each.yaml(), () -> type.parse(each));
+            if (file.hasValidHeader()) {
+                ResourceChange<S> change = new ResourceChange<>(type, each.name(), find.apply(each.name()), wanted);
+                checkClaims(path, each, change);
+                if (nameProblem.isEmpty()) {
+                    checkSettings(path, each, change);
+                }
+                declared.add(change);
+            }
+        }
+    }
+
+    /** Checks its name and ports against other resources, even if its settings are invalid. */
+    private void checkClaims(List<String> path, Declaration declaration, ResourceChange<?> change) {
+        ResourceType<?> type = change.type();
+        inventory
+                .otherOwner(application.name(), change.id())
+                .ifPresent(owner -> file.problems().add(path, "belongs to application \"" + owner + "\""));
+        List<ResourceType.Port> open = type.ports(declaration.with(change.currentKeys()));
+        type.ports(declaration).forEach(port -> ports.add(path, port, open));
+        if (change.current().isEmpty()) {
+            created.computeIfAbsent(type, _ -> new ArrayList<>()).add(change.name());
+        }
+    }
+
+    /** Rejected values are replaced by the current ones or the defaults, so that the others can be checked. */
+    private <S> void checkSettings(List<String> path, Declaration declaration, ResourceChange<S> change) {
+        Map<String, Object> settings = new LinkedHashMap<>(declaration.settings());
+        declaration.settings().forEach((key, value) -> {
+            if (!(value instanceof Map) && file.problems().isRejected(YamlTree.append(path, key))) {
+                settings.compute(key, (_, _) -> change.currentKeys().get(key));
+            }
+        });
+        Declaration valid = declaration.with(settings);
+        change.wanted()
+                .or(() -> tryParse(change.type(), valid))
+                .map(wanted ->
+                        new ResourceChange<>(change.type(), change.name(), change.current(), Optional.of(wanted)))
+                .ifPresent(checkable -> file.problems().attempt(path, valid.yaml(), () -> check(path, checkable)));
+    }
+
+    private static <S> Optional<S> tryParse(ResourceType<S> type, Declaration declaration) {
+        try {
+            return Optional.of(type.parse(declaration));
+        } catch (IllegalArgumentException | Failure _) {
+            // The first attempt has reported its problems.
+            return Optional.empty();
         }
     }
 
     private <S> ResourceChange<S> check(List<String> path, ResourceChange<S> change) {
-        if (file.hasValidHeader()) {
-            inventory
-                    .otherOwner(application.name(), change.id())
-                    .ifPresent(owner -> file.problems().add(path, "belongs to application \"" + owner + "\""));
-            change.conflicts()
-                    .forEach((key, value) -> file.problems()
-                            .add(YamlTree.append(path, key), "is " + value + " in the cluster, and cannot be changed"));
-            if (change.isNeeded()) {
-                change.type()
-                        .check(
-                                context,
-                                change.name(),
-                                change.current(),
-                                change.wanted().orElseThrow());
-            }
+        change.conflicts()
+                .forEach((key, value) -> file.problems()
+                        .add(YamlTree.append(path, key), "is " + value + " in the cluster, and cannot be changed"));
+        if (change.isNeeded()) {
+            change.type()
+                    .check(
+                            context,
+                            change.name(),
+                            change.current(),
+                            change.wanted().orElseThrow());
         }
         return change;
+    }
+
+    /** Deletions come last, so they free nothing for this run. */
+    private void checkQuota(ResourceType<?> type, List<String> names) {
+        type.quota(context)
+                .ifPresent(quota -> names.stream()
+                        .skip(Math.max(0, quota.max() - quota.used()))
+                        .forEach(name -> file.problems()
+                                .add(
+                                        ApplicationFile.path(type.section(), name),
+                                        "would exceed " + quota.name() + " (" + quota.max() + ")")));
     }
 }

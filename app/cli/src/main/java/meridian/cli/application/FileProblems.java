@@ -2,8 +2,10 @@ package meridian.cli.application;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,8 +21,14 @@ final class FileProblems {
     private final YamlTree file;
     private final List<Problem> problems = new ArrayList<>();
 
-    FileProblems(YamlTree file) {
-        this.file = file;
+    private final Set<List<String>> rejected = new HashSet<>();
+
+    FileProblems(String yaml) {
+        this.file = new YamlTree(yaml, problems::add);
+    }
+
+    YamlTree file() {
+        return file;
     }
 
     void add(List<String> path, String message) {
@@ -56,11 +64,13 @@ final class FileProblems {
         if (line <= excerpt.lines().count()) {
             inFile.addAll(new YamlTree(excerpt).pathAt(line));
         }
+        rejected.add(inFile);
         problems.add(new Problem(file.lineOf(inFile), prefix(path) + located.group(2)));
     }
 
-    boolean isEmpty() {
-        return problems.isEmpty();
+    /** Whether an {@link #attempt} has found a problem at this key. */
+    boolean isRejected(List<String> path) {
+        return rejected.contains(path);
     }
 
     void throwIfAny() {

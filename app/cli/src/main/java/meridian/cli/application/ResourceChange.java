@@ -40,6 +40,10 @@ record ResourceChange<S>(ResourceType<S> type, String name, Optional<S> current,
         return settings.map(ResourceChange::keysOf).orElse(Map.of());
     }
 
+    Map<String, Object> currentKeys() {
+        return keys(current);
+    }
+
     String id() {
         return type.section().id(name);
     }

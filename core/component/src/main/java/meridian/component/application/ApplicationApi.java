@@ -22,9 +22,9 @@ public final class ApplicationApi {
     public static final ApiCall<Application, Boolean> RELEASE =
             new ApiCall<>(COMPONENT, "release", Application.class, Boolean.class);
 
-    /** Whether the responding node could listen on this TCP port. */
-    public static final ApiCall<Integer, Boolean> PORT_IS_FREE =
-            new ApiCall<>(COMPONENT, "port-is-free", Integer.class, Boolean.class);
+    /** Why the nodes cannot listen on this TCP address; empty if they can. */
+    public static final ApiCall<String, String> PORT_PROBLEM =
+            new ApiCall<>(COMPONENT, "port-problem", String.class, String.class);
 
     public static final ApiCall<Boolean, Sites> SITES = new ApiCall<>(COMPONENT, "sites", Boolean.class, Sites.class);
 

@@ -8,6 +8,7 @@ import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
+import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -58,12 +59,25 @@ public record Declaration(String name, Map<String, Object> settings, VoterPlacem
         }
     }
 
+    /** The key to change if the cluster lacks nodes for the placement. */
+    public static String keyAtFault(VoterPlacement placement, List<Site> sites) {
+        return sites.stream().map(Site::region).anyMatch(placement.home()::equals) ? SURVIVE : HOME;
+    }
+
+    public Declaration with(Map<String, Object> others) {
+        return new Declaration(name, others, inherited, sites);
+    }
+
     public String yaml() {
         return YamlTree.write(settings);
     }
 
     public <S> S read(Reader<S> reader) {
-        return ConfigFile.readUntrusted(yaml(), fields -> reader.read(fields, placement(fields)));
+        return draft(reader).orThrow();
+    }
+
+    public <S> Draft<S> draft(Reader<S> reader) {
+        return ConfigFile.draftUntrusted(yaml(), fields -> reader.read(fields, placement(fields)));
     }
 
     private VoterPlacement placement(Fields fields) {
@@ -73,7 +87,7 @@ public record Declaration(String name, Map<String, Object> settings, VoterPlacem
                 fields.optional(SURVIVE, SURVIVAL, "Overrides the application's.")
                         .orElse(inherited.survival()));
         // A problem with the application's placement is reported only once.
-        own.lack(sites).ifPresent(problem -> require(own.equals(inherited), problem));
+        own.lack(sites).ifPresent(problem -> fields.check(own.equals(inherited), keyAtFault(own, sites), problem));
         return own;
     }
 }

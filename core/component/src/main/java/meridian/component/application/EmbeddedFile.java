@@ -10,7 +10,7 @@ public record EmbeddedFile(@JsonValue Map<String, Object> settings) {
     private static final String NAME = "name";
 
     public static EmbeddedFile of(Declaration declaration) {
-        Declaration.require(!declaration.settings().containsKey(NAME), "its key is its name: remove the key name");
+
         return new EmbeddedFile(declaration.settings());
     }
 

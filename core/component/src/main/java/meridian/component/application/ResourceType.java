@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.base.Address;
 
 /**
  * A component's section of an application file. It runs in the command's process, and uses the component's API.
@@ -19,7 +20,24 @@ public interface ResourceType<S> {
     /** Of one resource. */
     ObjectNode schema();
 
+    /** Apart from {@link #parse}, so that a wrong name and wrong keys are both reported. */
+    default Optional<String> nameProblem(String name) {
+        return Optional.empty();
+    }
+
     S parse(Declaration declaration);
+
+    /** @param path of its key in the declaration */
+    record Port(List<String> path, Address address) {}
+
+    /** The TCP ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
+    default List<Port> ports(Declaration declaration) {
+        return List.of();
+    }
+
+    default Optional<Quota> quota(ApplyContext context) {
+        return Optional.empty();
+    }
 
     /** Of the resources in the cluster, without internal ones. */
     Set<String> names(ApplyContext context);

@@ -14,6 +14,16 @@ public final class Checks {
         return this;
     }
 
+    /** For a check that throws {@link IllegalArgumentException}. */
+    public Checks run(Runnable check) {
+        try {
+            check.run();
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+        return this;
+    }
+
     /** @throws IllegalArgumentException with all problems */
     public void done() {
         if (!problems.isEmpty()) {

@@ -72,21 +72,28 @@ public final class ConfigFile implements Fields {
 
     /** @param environment the variables; the file's author can read them, so it must be the operator */
     public static <T> T read(String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
+        return draft(yaml, folder, environment, part).orThrow();
+    }
+
+    private static <T> Draft<T> draft(
+            String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
         List<Problem> problems = new ArrayList<>();
         References references = new References();
         T value = new ConfigFile(folder, environment, "", 1, problems, references).read(part, "", parse(yaml));
         problems.addAll(references.problems());
-        if (!problems.isEmpty()) {
-            problems.sort(Comparator.comparingInt(Problem::line));
-            throw new InvalidConfigException(problems);
-        }
-        return value;
+        problems.sort(Comparator.comparingInt(Problem::line));
+        return new Draft<>(value, problems);
     }
 
-    /** As above for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
+    /** As {@code read} for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
     public static <T> T readUntrusted(String yaml, Part<T> part) {
+        return draftUntrusted(yaml, part).orThrow();
+    }
+
+    /** As above, but it throws only if the text is not YAML, or exceeds those limits. */
+    public static <T> Draft<T> draftUntrusted(String yaml, Part<T> part) {
         parseUntrusted(yaml);
-        return read(yaml, Path.of(""), part);
+        return draft(yaml, Path.of(""), _ -> Optional.empty(), part);
     }
 
     static Node parseUntrusted(String yaml) {
@@ -150,7 +157,25 @@ public final class ConfigFile implements Fields {
                     problems.add(new Problem(begin, problem.startsWith(where) ? problem : where + ": " + problem));
                 }
             }
+            inner.readRemaining(part);
             return Description.defaults(part);
+        }
+    }
+
+    /** Checks the keys that a part did not reach before it threw. */
+    private void readRemaining(Part<?> part) {
+        Description.readers(part).forEach((name, reader) -> {
+            if (!known.contains(name)) {
+                reader.accept(this);
+            }
+        });
+        reportUnknown();
+    }
+
+    @Override
+    public void check(boolean condition, String name, String problem) {
+        if (!condition && problems.stream().noneMatch(each -> each.text().startsWith(within(name) + ": "))) {
+            problems.add(new Problem(lines.getOrDefault(name, line), path.isEmpty() ? problem : path + ": " + problem));
         }
     }
 
@@ -189,8 +214,8 @@ public final class ConfigFile implements Fields {
     @Override
     public <T> T required(String name, Kind<T> kind, String meaning) {
         Optional<T> value = optional(name, kind, meaning);
-        if (!given.containsKey(name)) {
-            problems.add(new Problem(line, within(name) + ": is missing; expected " + kind.expects()));
+        if (value.isEmpty()) {
+            reportError(name, "is missing; expected " + kind.expects());
         }
         return value.orElseGet(() -> kind.parser().apply(kind.example()));
     }

@@ -3,9 +3,11 @@ package meridian.server.config;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Returns a sample for every key read, and records the keys as a JSON schema. */
@@ -20,7 +22,16 @@ public final class Description implements Fields {
     private final ObjectNode properties =
             schema.put("type", "object").put("additionalProperties", false).putObject("properties");
 
+    private final Map<String, Consumer<Fields>> readers = new LinkedHashMap<>();
+
     private Description() {}
+
+    /** For each key of the part, the call that reads only that key. */
+    static Map<String, Consumer<Fields>> readers(Part<?> part) {
+        Description description = new Description();
+        part.read(description);
+        return description.readers;
+    }
 
     /** The schema of a file that the part reads. */
     public static ObjectNode of(Part<?> part, String title) {
@@ -38,12 +49,14 @@ public final class Description implements Fields {
 
     @Override
     public <T> T value(String name, Kind<T> kind, String fallback, String meaning) {
+        readers.putIfAbsent(name, file -> file.value(name, kind, fallback, meaning));
         describe(properties.putObject(name), kind).put("default", fallback).put("description", meaning);
         return kind.parser().apply(fallback);
     }
 
     @Override
     public <T> T required(String name, Kind<T> kind, String meaning) {
+        readers.putIfAbsent(name, file -> file.required(name, kind, meaning));
         schema.withArray("required").add(name);
         describe(properties.putObject(name), kind).put("description", meaning);
         return kind.parser().apply(kind.example());
@@ -51,12 +64,14 @@ public final class Description implements Fields {
 
     @Override
     public <T> Optional<T> optional(String name, Kind<T> kind, String meaning) {
+        readers.putIfAbsent(name, file -> file.optional(name, kind, meaning));
         describe(properties.putObject(name), kind).put("description", meaning);
         return Optional.empty();
     }
 
     @Override
     public <T> List<T> values(String name, Kind<T> kind, String meaning) {
+        readers.putIfAbsent(name, file -> file.values(name, kind, meaning));
         ObjectNode either = properties.putObject(name).put("description", meaning);
         describe(either.withArray("anyOf").addObject(), kind);
         describe(either.withArray("anyOf").addObject().put("type", "array").putObject("items"), kind);
@@ -65,6 +80,7 @@ public final class Description implements Fields {
 
     @Override
     public <T> List<T> values(String name, Kind<T> kind, String fallback, String meaning) {
+        readers.putIfAbsent(name, file -> file.values(name, kind, fallback, meaning));
         values(name, kind, meaning);
         ((ObjectNode) properties.get(name)).put("default", "[" + fallback + "]");
         return list(kind, fallback);
@@ -80,6 +96,7 @@ public final class Description implements Fields {
 
     @Override
     public <T> T group(String name, Part<T> part, String meaning) {
+        readers.putIfAbsent(name, file -> file.group(name, part, meaning));
         Description inner = new Description();
         T value = part.read(inner);
         properties.set(name, inner.schema.put("description", meaning));
@@ -88,12 +105,14 @@ public final class Description implements Fields {
 
     @Override
     public <T> Optional<T> optionalGroup(String name, Part<T> part, String meaning) {
+        readers.putIfAbsent(name, file -> file.optionalGroup(name, part, meaning));
         group(name, part, meaning);
         return Optional.empty();
     }
 
     @Override
     public <T> Optional<T> groupOrSwitch(String name, Part<T> part, String meaning) {
+        readers.putIfAbsent(name, file -> file.groupOrSwitch(name, part, meaning));
         group(name, part, meaning);
         ((ObjectNode) properties.get(name)).putArray("type").add("object").add("boolean");
         return Optional.empty();
@@ -101,6 +120,7 @@ public final class Description implements Fields {
 
     @Override
     public <T> List<T> groups(String name, Part<T> part, String meaning) {
+        readers.putIfAbsent(name, file -> file.groups(name, part, meaning));
         Description inner = new Description();
         T value = part.read(inner);
         properties
@@ -113,6 +133,7 @@ public final class Description implements Fields {
 
     @Override
     public <T> Map<String, T> named(String name, Part<T> part, String meaning) {
+        readers.putIfAbsent(name, file -> file.named(name, part, meaning));
         Description inner = new Description();
         T value = part.read(inner);
         properties
@@ -125,6 +146,7 @@ public final class Description implements Fields {
 
     @Override
     public <T> Map<String, T> namedValues(String name, Kind<T> kind, String meaning) {
+        readers.putIfAbsent(name, file -> file.namedValues(name, kind, meaning));
         ObjectNode values = properties.putObject(name).put("type", "object").put("description", meaning);
         describe(values.putObject("additionalProperties"), kind);
         return Map.of();
@@ -133,12 +155,18 @@ public final class Description implements Fields {
     @Override
     public String renamed(String former, String current) {
         schema.withObjectProperty(FORMER_NAMES).put(current, former);
+        retired(former);
         return current;
     }
 
     @Override
     public void retired(String name) {
-        // Retired keys are left out of the schema.
+        readers.put(name, file -> file.retired(name));
+    }
+
+    @Override
+    public void check(boolean condition, String name, String problem) {
+        // Samples need not be consistent.
     }
 
     @Override

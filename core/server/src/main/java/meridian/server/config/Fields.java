@@ -48,6 +48,14 @@ public interface Fields {
     /** A key that older files may have, and that has no effect any more. */
     void retired(String name);
 
+    /**
+     * Records a problem unless the condition holds. Unlike an exception of the {@link Part}, it is reported even if other
+     * keys are invalid.
+     *
+     * @param name the key that the condition is about, or empty for the group
+     */
+    void check(boolean condition, String name, String problem);
+
     /** Where relative paths start. */
     Path folder();
 

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -22,9 +24,18 @@ import org.yaml.snakeyaml.resolver.Resolver;
 public final class YamlTree {
     private final Map<List<String>, Integer> lines = new LinkedHashMap<>();
     private final Map<String, Object> content;
+    private final Consumer<Problem> duplicates;
 
     /** @throws InvalidConfigException unless it is a group of keys, within the limits of {@link ConfigFile#readUntrusted} */
     public YamlTree(String yaml) {
+        this(yaml, duplicate -> {
+            throw new InvalidConfigException(List.of(duplicate));
+        });
+    }
+
+    /** @param duplicates receives the keys that are set again, which are then ignored */
+    public YamlTree(String yaml, Consumer<Problem> duplicates) {
+        this.duplicates = duplicates;
         if (!(ConfigFile.parseUntrusted(yaml) instanceof MappingNode root)) {
             throw ConfigFile.invalid(null, "expected a group of keys");
         }
@@ -55,9 +66,10 @@ public final class YamlTree {
         for (NodeTuple entry : mapping.getValue()) {
             String key = ConfigFile.shown(entry.getKeyNode());
             if (group.containsKey(key)) {
-                throw ConfigFile.invalid(entry.getKeyNode().getStartMark(), key + ": is set twice");
+                duplicates.accept(new Problem(entry.getKeyNode().getStartMark().getLine() + 1, key + ": is set twice"));
+            } else {
+                group.put(key, read(append(path, key), entry.getKeyNode(), entry.getValueNode()));
             }
-            group.put(key, read(append(path, key), entry.getKeyNode(), entry.getValueNode()));
         }
         return group;
     }

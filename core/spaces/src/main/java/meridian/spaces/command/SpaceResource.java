@@ -5,18 +5,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import meridian.base.Address;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ClusterConnection;
-import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.FileSection;
+import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SetReadLeasesRequest;
 import meridian.protocol.SpaceStatus;
+import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -43,12 +45,27 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
 
     @Override
     public Spec parse(Declaration declaration) {
-        Spec spec = declaration.read(SpaceResource::read);
-        Declaration.require(
-                declaration.name().matches(Spaces.NAME),
-                "a name has up to 26 lower-case letters, digits and dashes, and begins with a letter");
-        Declaration.require(!isReserved(declaration.name()), "the name is reserved");
-        return spec;
+        return declaration.read(SpaceResource::read);
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return name.matches(Spaces.NAME)
+                ? Optional.of("the name is reserved").filter(_ -> isReserved(name))
+                : Optional.of("a name has up to 26 lower-case letters, digits and dashes, and begins with a letter");
+    }
+
+    @Override
+    public List<Port> ports(Declaration declaration) {
+        Draft<Spec> draft = declaration.draft(SpaceResource::read);
+        return draft.isValid("port")
+                ? List.of(new Port(List.of("port"), new Address("0.0.0.0", draft.value().port)))
+                : List.of();
+    }
+
+    @Override
+    public Optional<Quota> quota(ApplyContext context) {
+        return Optional.of(Spaces.QUOTA.send(context.cluster(), true));
     }
 
     private static Spec read(Fields fields, VoterPlacement placement) {
@@ -68,8 +85,9 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
                         Kinds.number("a port, or 0 for none", 0, Spaces.PORT_MAX),
                         "0",
                         "A dedicated port, for plain etcd clients."));
-        Declaration.require(
+        fields.check(
                 kind == Protocol.RAFT || !(spec.sharded || spec.readLeases),
+                spec.sharded ? "sharded" : "read-leases",
                 "a Paxos space has neither shards nor read leases");
         return spec;
     }
@@ -108,11 +126,6 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
         current.filter(old -> old.kind.equals("paxos"))
                 .ifPresent(old -> Declaration.require(
                         old.home.equals(wanted.home), "a Paxos space cannot move: give it home: " + old.home));
-        Declaration.require(
-                wanted.port == 0
-                        || current.isPresent()
-                        || ApplicationApi.PORT_IS_FREE.send(context.cluster(), wanted.port),
-                "port " + wanted.port + " is in use");
     }
 
     @Override

@@ -16,6 +16,7 @@ import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.EmbeddedFile;
 import meridian.component.application.FileSection;
+import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
 
 /** The autoscaling targets of an application file. */
@@ -45,6 +46,11 @@ public final class TargetResource implements ResourceType<EmbeddedFile> {
                 ? sites.stream().map(Site::region).sorted()
                 : Stream.empty();
         return Stream.concat(Stream.of(placement.home()), others).distinct().toList();
+    }
+
+    @Override
+    public Optional<Quota> quota(ApplyContext context) {
+        return Optional.of(ScaleApi.QUOTA.send(context.cluster(), true));
     }
 
     @Override

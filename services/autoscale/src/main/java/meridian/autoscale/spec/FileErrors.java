@@ -1,8 +1,10 @@
 package meridian.autoscale.spec;
 
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import meridian.server.config.Draft;
 import meridian.server.config.RawSettings;
 
 /** Collects the errors of a file that was parsed, with their line numbers. */
@@ -10,8 +12,21 @@ public final class FileErrors {
     private final Map<String, RawSettings> values;
     private final Set<String> errors = new LinkedHashSet<>();
 
+    private final Draft<?> draft;
+
     public FileErrors(String text) {
+        this(text, new Draft<>(text, List.of()));
+    }
+
+    /** Begins with the problems of the draft. Its invalid keys get no further errors. */
+    FileErrors(String text, Draft<?> draft) {
         this.values = RawSettings.in(text);
+        this.draft = draft;
+        draft.problems().forEach(problem -> errors.add(problem.toString()));
+    }
+
+    boolean isInvalid(String path) {
+        return !draft.isValid(path);
     }
 
     boolean isSet(String path) {
@@ -20,7 +35,7 @@ public final class FileErrors {
 
     /** @param path of a key, such as {@code process.command} */
     public void require(boolean condition, String path, String message) {
-        if (!condition) {
+        if (!condition && draft.isValid(path)) {
             errors.add("line " + RawSettings.lineOf(values, path) + ": " + path + ": " + message);
         }
     }

@@ -9,6 +9,7 @@ import meridian.autoscale.policy.Policy;
 import meridian.autoscale.policy.Signal;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
+import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -37,13 +38,13 @@ public record Target(
 
     /** @throws IllegalArgumentException with a line for each error */
     public static Target parse(String text) {
-        Target target = ConfigFile.readUntrusted(text, Target::read);
-        FileErrors errors = new FileErrors(text);
+        Draft<Target> draft = ConfigFile.draftUntrusted(text, Target::read);
+        Target target = draft.value();
+        FileErrors errors = new FileErrors(text, draft);
         errors.require(
                 DRIVERS.stream().filter(errors::isSet).count() == 1,
                 "name",
                 "needs exactly one of " + String.join(", ", DRIVERS));
-        errors.throwIfAny();
         target.validatePolicy(errors);
         target.validateWorkload(errors);
         errors.throwIfAny();
@@ -106,7 +107,10 @@ public record Target(
 
     private void validatePolicy(FileErrors errors) {
         List<Signal> signals = policy.signals();
-        errors.require(policy.max() >= Math.max(1, policy.min()), "max", "must be at least 1, and at least min");
+        errors.require(
+                errors.isInvalid("min") || policy.max() >= Math.max(1, policy.min()),
+                "max",
+                "must be at least 1, and at least min");
         errors.require(signals.size() <= SIGNALS_MAX, "signals", "at most " + SIGNALS_MAX + " are allowed");
         errors.require(
                 signals.stream().allMatch(each -> each.subject().length() <= SUBJECT_LENGTH_MAX),
@@ -115,7 +119,7 @@ public record Target(
         errors.require(
                 policy.schedules().size() <= SCHEDULES_MAX, "schedules", "at most " + SCHEDULES_MAX + " are allowed");
         errors.require(
-                policy.schedules().stream().allMatch(each -> each.min() <= policy.max()),
+                errors.isInvalid("max") || policy.schedules().stream().allMatch(each -> each.min() <= policy.max()),
                 "schedules",
                 "a min exceeds max");
         errors.require(policy.forecast().isEmpty() || !signals.isEmpty(), "forecast", "needs a signal");

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.edge.cache.CachePolicy;
 import meridian.edge.guard.GuardConfig;
+import meridian.server.config.Checks;
+import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
@@ -32,30 +34,29 @@ public record RouteConfig(
         Optional<GuardConfig> guard,
         Optional<CachePolicy> cache) {
     public RouteConfig {
-        if (rewrite.isPresent() && !rewrite.get().text().startsWith("/")) {
-            throw new IllegalArgumentException("rewrite: '" + rewrite.get().text()
-                    + "' does not begin with a slash: write a path such as /{rest}");
-        }
-        rewrite.ifPresent(it -> it.check("rewrite", match.paths()));
-        requestHeaders.check("request-headers", match.paths());
-        responseHeaders.check("response-headers", match.paths());
+        Checks checks = new Checks();
+        rewrite.ifPresent(it -> checks.unless(
+                        it.text().startsWith("/"),
+                        "rewrite: '" + it.text() + "' does not begin with a slash: write a path such as /{rest}")
+                .run(() -> it.check("rewrite", match.paths())));
+        checks.run(() -> requestHeaders.check("request-headers", match.paths()));
+        checks.run(() -> responseHeaders.check("response-headers", match.paths()));
         if (destination instanceof Destination.Redirect redirect) {
-            redirect.to().check("redirect", match.paths());
+            checks.run(() -> redirect.to().check("redirect", match.paths()));
         }
         if (destination instanceof Destination.Subject(Template subject)) {
-            subject.check("subject", match.paths());
-            if (cache.isPresent() || mirror.isPresent()) {
-                throw new IllegalArgumentException("a route to a subject has neither cache nor mirror");
-            }
+            checks.run(() -> subject.check("subject", match.paths()));
+            checks.unless(cache.isEmpty() && mirror.isEmpty(), "a route to a subject has neither cache nor mirror");
         }
-        if (destination instanceof Destination.Folder files
-                && files.folder().isPresent() == files.bucket().isPresent()) {
-            throw new IllegalArgumentException("files needs exactly one of folder and bucket");
+        if (destination instanceof Destination.Folder files) {
+            checks.unless(
+                    files.folder().isPresent() != files.bucket().isPresent(),
+                    "files needs exactly one of folder and bucket");
         }
-        if (cache.isPresent()
-                && (destination instanceof Destination.Redirect || destination instanceof Destination.Fixed)) {
-            throw new IllegalArgumentException("cache has no effect on a redirect or an answer: remove it");
+        if (destination instanceof Destination.Redirect || destination instanceof Destination.Fixed) {
+            checks.unless(cache.isEmpty(), "cache has no effect on a redirect or an answer: remove it");
         }
+        checks.done();
     }
 
     public boolean isToSubject() {
@@ -105,12 +106,12 @@ public record RouteConfig(
                         fields.optionalGroup("files", Destination.Folder::read, "Static files."))
                 .<Destination>flatMap(Optional::stream)
                 .toList();
-        if (given.size() != 1) {
-            throw new IllegalArgumentException(
-                    "a route leads to exactly one of service, split, subject, redirect, answer and"
-                            + " files; this one has " + given.size() + " of them: "
-                            + (given.isEmpty() ? "add one" : "keep one, and make a second route if both are wanted"));
-        }
-        return given.getFirst();
+        fields.check(
+                given.size() == 1,
+                "",
+                "a route leads to exactly one of service, split, subject, redirect, answer and"
+                        + " files; this one has " + given.size() + " of them: "
+                        + (given.isEmpty() ? "add one" : "keep one, and make a second route if both are wanted"));
+        return given.isEmpty() ? Description.defaults(RouteConfig::destination) : given.getFirst();
     }
 }

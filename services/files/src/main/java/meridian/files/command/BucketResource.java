@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
-import meridian.command.Failure;
 import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.FileSection;
+import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
 import meridian.files.meta.Buckets;
 import meridian.s3.ObjectName;
@@ -58,13 +58,21 @@ public final class BucketResource implements ResourceType<BucketResource.Spec> {
 
     @Override
     public Spec parse(Declaration declaration) {
-        Spec spec = declaration.read(
+        return declaration.read(
                 (fields, placement) -> Spec.of(location(placement), readVersioning(fields), declaration.sites()));
-        Buckets.nameError(declaration.name()).ifPresent(error -> {
-            throw new Failure(error);
-        });
-        Declaration.require(!declaration.name().equals(SYSTEM), "the name is reserved");
-        return spec;
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return name.equals(SYSTEM) ? Optional.of("the name is reserved") : Buckets.nameError(name);
+    }
+
+    @Override
+    public Optional<Quota> quota(ApplyContext context) {
+        return Optional.of(new Quota(
+                "the limit of buckets",
+                Buckets.BUCKETS_MAX,
+                read(context, "", Map.of()).at("Buckets").all("Bucket").size()));
     }
 
     /** S3's location constraint: the region of all replicas, or empty to spread them. */

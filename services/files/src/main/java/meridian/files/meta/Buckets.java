@@ -14,7 +14,7 @@ public record Buckets(MetaStore meta) {
     private static final Pattern FORBIDDEN =
             Pattern.compile(".*(\\.\\.|\\.-|-\\.).*|\\d+(\\.\\d+){3}|(xn--|sthree-).*|.*(-s3alias|--ol-s3)");
 
-    private static final int BUCKETS_MAX = 1000;
+    public static final int BUCKETS_MAX = 1000;
 
     public List<Bucket> all() {
         return meta.all(Tables.BUCKETS).map(Bucket::of).toList();

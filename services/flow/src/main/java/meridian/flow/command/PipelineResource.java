@@ -13,6 +13,7 @@ import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.EmbeddedFile;
 import meridian.component.application.FileSection;
+import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
 import meridian.flow.FlowApi;
 import meridian.flow.PipelineState;
@@ -38,6 +39,12 @@ public final class PipelineResource implements ResourceType<EmbeddedFile> {
                 .withDefault(Declaration.HOME, declaration.inherited().home());
         PipelineFile.parse(file.text(declaration.name()));
         return file;
+    }
+
+    @Override
+    public Optional<Quota> quota(ApplyContext context) {
+        return Optional.of(new Quota(
+                "the limit of pipelines", FlowApi.PIPELINES_MAX, names(context).size()));
     }
 
     @Override

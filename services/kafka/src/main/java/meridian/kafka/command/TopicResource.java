@@ -50,9 +50,12 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
 
     @Override
     public Spec parse(Declaration declaration) {
-        Spec spec = declaration.read(TopicResource::read);
-        Declaration.require(!InternalTopics.contains(declaration.name()), "the name is reserved");
-        return spec;
+        return declaration.read(TopicResource::read);
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return Optional.of("the name is reserved").filter(_ -> InternalTopics.contains(name));
     }
 
     private static Spec read(Fields fields, VoterPlacement placement) {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.FileSection;
+import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
 import meridian.postgres.SqlApi;
 
@@ -32,11 +33,20 @@ public final class DatabaseResource implements ResourceType<DatabaseResource.Spe
 
     @Override
     public Spec parse(Declaration declaration) {
-        Spec spec = declaration.read(READER);
-        Declaration.require(
-                declaration.name().matches(SqlApi.NAME),
-                "a name has up to 40 lower-case letters, digits, dashes and underscores, and is none of PostgreSQL's own");
-        return spec;
+        return declaration.read(READER);
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return name.matches(SqlApi.NAME)
+                ? Optional.empty()
+                : Optional.of(
+                        "a name has up to 40 lower-case letters, digits, dashes and underscores, and is none of PostgreSQL's own");
+    }
+
+    @Override
+    public Optional<Quota> quota(ApplyContext context) {
+        return Optional.of(SqlApi.QUOTA.send(context.cluster(), true));
     }
 
     @Override

@@ -1,0 +1,65 @@
+package meridian.node;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+import meridian.base.Address;
+import meridian.cluster.Rpc;
+import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.UserApi;
+import meridian.component.application.ApplicationApi;
+
+/**
+ * Serves {@link ApplicationApi#PORT_PROBLEM}. All nodes check their configuration, because some ports open only at first
+ * use. Only one binds the port, because nodes may share a machine.
+ */
+final class PortCheck {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private PortCheck() {}
+
+    static void register(NodeContext node, NodeConfig config) {
+        Map<Integer, String> configured = configuredPorts(config);
+        Rpc<Integer, String> users = node.cluster()
+                .rpc(Rpc.Spec.of("port-user", Integer.class, String.class), port -> configured.getOrDefault(port, ""));
+        new UserApi(node).local(ApplicationApi.PORT_PROBLEM, (request, text) -> {
+            request.requireRoot("");
+            Address address = Address.parse(text);
+            return users.callAll(address.port(), TIMEOUT).join().entrySet().stream()
+                    .filter(each -> !each.getValue().isEmpty())
+                    .min(Map.Entry.comparingByKey())
+                    .map(each -> "is in use by " + each.getValue() + " on " + each.getKey())
+                    .orElseGet(() -> bindProblem(address));
+        });
+    }
+
+    private static Map<Integer, String> configuredPorts(NodeConfig config) {
+        Map<Integer, String> ports = new HashMap<>();
+        ports.put(config.peer().port().listen().port(), "peer");
+        ports.put(config.metrics().listen().port(), "metrics");
+        for (ConfiguredComponent<?> each : config.components()) {
+            int count = each.component().ports().stream()
+                    .findFirst()
+                    .map(PortSpec::count)
+                    .orElse(1);
+            each.port()
+                    .ifPresent(first -> IntStream.range(0, count)
+                            .forEach(i -> ports.put(
+                                    first.listen().port() + i, each.component().name())));
+        }
+        return ports;
+    }
+
+    private static String bindProblem(Address address) {
+        try (ServerSocket _ = new ServerSocket(address.port(), 1, InetAddress.getByName(address.host()))) {
+            return "";
+        } catch (IOException e) {
+            return "is in use or not available: " + e.getMessage();
+        }
+    }
+}
