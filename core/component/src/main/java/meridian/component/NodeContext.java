@@ -1,8 +1,5 @@
 package meridian.component;
 
-import meridian.server.TlsFiles;
-import meridian.raft.RaftConfig;
-import meridian.net.TransportSecurity;
 import io.netty.channel.ChannelHandler;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,11 +18,14 @@ import meridian.cluster.JobScheduler;
 import meridian.cluster.Jobs;
 import meridian.cluster.SystemState;
 import meridian.net.Transport;
+import meridian.net.TransportSecurity;
+import meridian.raft.RaftConfig;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
 import meridian.server.Sockets;
+import meridian.server.TlsFiles;
 import meridian.server.Watchdog;
 import meridian.store.GroupControl;
 import meridian.store.Store;
@@ -146,7 +146,7 @@ public final class NodeContext {
         return use(RaftConfig.class).portOffset(store().group().members());
     }
 
-/** The name of the node's cluster. */
+    /** The name of the node's cluster. */
     public String clusterName() {
         return cluster;
     }
@@ -198,10 +198,12 @@ public final class NodeContext {
 
     /** The file with the authorities of the nodes' certificates, if the nodes have any. */
     public Optional<Path> peerAuthorities() {
-        return use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files) ? files.authorities() : Optional.empty();
+        return use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files)
+                ? files.authorities()
+                : Optional.empty();
     }
 
-/** See {@link PendingRestore}. */
+    /** See {@link PendingRestore}. */
     public boolean isRestoring() {
         return use(PendingRestore.class).isPending();
     }

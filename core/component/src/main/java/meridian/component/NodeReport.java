@@ -1,12 +1,12 @@
 package meridian.component;
 
-import java.net.URI;
-import meridian.base.Address;
 import com.fasterxml.jackson.databind.JsonNode;
-import meridian.command.Remote;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import meridian.base.Address;
+import meridian.command.Remote;
 
 /** Information about this node, for components that report it. */
 public interface NodeReport {
@@ -21,7 +21,7 @@ public interface NodeReport {
                 : Remote.reported(List.of(status), component.name()).stream().findFirst();
     }
 
-/** Whether remote clients get the same access on the client port as local ones, without a login. */
+    /** Whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();
 
     /** In the order in which they start. */

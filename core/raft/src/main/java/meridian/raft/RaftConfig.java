@@ -1,11 +1,11 @@
 package meridian.raft;
 
 import java.net.URI;
-import java.util.Collection;
-import java.util.Objects;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import meridian.base.Limit;
 import meridian.server.config.Description;
@@ -76,7 +76,7 @@ public record RaftConfig(
                         .orElse(own.getPort());
     }
 
-/** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
+    /** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
     ThreadFactory threads(String name) {
         return secondary
                 ? Thread.ofVirtual().name(name).factory()

@@ -1,9 +1,7 @@
 package meridian.spaces;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import meridian.access.Access;

@@ -1,9 +1,9 @@
 package meridian.autoscale;
 
-import meridian.access.Authorizer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Signal;
@@ -38,7 +38,7 @@ final class Permissions {
                         .map(_ -> "Permission denied: another user's account requires the root role."));
     }
 
-static List<Permission> of(Target target) {
+    static List<Permission> of(Target target) {
         Stream<Permission> driver =
                 switch (target.workload()) {
                     case ProcessSpec process ->

@@ -1,6 +1,5 @@
 package meridian.autoscale;
 
-import java.nio.file.Path;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
@@ -128,8 +128,11 @@ class ProcessesTest {
     void an_instance_with_an_account_gets_addresses_and_a_token_that_is_revoked_when_it_stops() {
         commands.enableAccessControl("admin shop --on scale");
         try {
-            commands.done("scale apply --user anna " + scale.file("max: 1", shell("env; exec sleep 600", "health: none, account: anna")));
-            commands.until("scale logs shop --user anna", "REDIS_URL=redis://anna:meridian_\\S+:" + scale.cluster.port(0, "cache"));
+            commands.done("scale apply --user anna "
+                    + scale.file("max: 1", shell("env; exec sleep 600", "health: none, account: anna")));
+            commands.until(
+                    "scale logs shop --user anna",
+                    "REDIS_URL=redis://anna:meridian_\\S+:" + scale.cluster.port(0, "cache"));
             assertThat(commands.done("token list --user root")).containsPattern("anna .*instances on n1");
 
             commands.done("scale delete shop --user anna");
@@ -150,7 +153,7 @@ class ProcessesTest {
         }
     }
 
-@Test
+    @Test
     void a_process_and_its_child_are_killed_if_they_ignore_sigterm() {
         scale.apply("max: 1", shell("trap \"\" TERM; sleep 600 & wait", "health: none, stop-timeout: 100ms"));
         scale.awaitSize(1, "steady");

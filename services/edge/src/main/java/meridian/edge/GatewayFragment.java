@@ -1,12 +1,12 @@
 package meridian.edge;
 
-import meridian.component.NodeContext;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.component.NodeContext;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
@@ -33,7 +33,8 @@ record GatewayFragment(
                 .map(text -> ConfigFile.read(text, folder, GatewayFragment::read))
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = ConfigFile.read(base, folder, GatewayConfig::read);
-        return own.with(all.withPortOffset(node.portOffset()).plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        return own.with(all.withPortOffset(node.portOffset())
+                .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
     }
 
     private GatewayFragment withPortOffset(int offset) {

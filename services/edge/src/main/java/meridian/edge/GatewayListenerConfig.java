@@ -63,7 +63,7 @@ public record GatewayListenerConfig(
         return new GatewayListenerConfig(protocol, listener.withPortOffset(offset), service, tcp, udp, http3);
     }
 
-/** @param files of the certificate that the gateway orders */
+    /** @param files of the certificate that the gateway orders */
     GatewayListenerConfig withOrdered(KeyFiles files) {
         return new GatewayListenerConfig(protocol, listener.withOrdered(files), service, tcp, udp, http3);
     }

@@ -1,6 +1,5 @@
 package meridian.files;
 
-import meridian.component.UserApi;
 import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandContext;
@@ -15,6 +14,7 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.component.UserApi;
 import meridian.component.application.ResourceType;
 import meridian.files.command.BucketResource;
 import meridian.files.command.FilesCommand;
@@ -77,7 +77,7 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public RunningComponent start(FilesConfig config, NodeContext node) {
         new UserApi(node).local(FilesCommand.CURRENT_USER, (request, _) -> request.owner());
-return new RunningFiles(config, node);
+        return new RunningFiles(config, node);
     }
 
     @Override

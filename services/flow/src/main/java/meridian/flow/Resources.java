@@ -23,7 +23,6 @@ import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.ObjectSource;
 import meridian.component.Topics;
-import meridian.net.TransportSecurity;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Input;
 import meridian.pipeline.Location;
@@ -35,7 +34,6 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
-import meridian.server.TlsFiles;
 
 /** The topics, buckets, spaces and connections that pipelines use. */
 record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys) {

@@ -1,7 +1,6 @@
 package meridian.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
@@ -61,7 +59,8 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
         for (Component<?> component : report.components()) {
             component.protocol().map(ClientProtocol::name).ifPresent(protocol -> {
                 Ref ref = new Ref(self, "meridian-" + protocol);
-                Optional<Address> address = NodeReport.addressOf(component, status).filter(_ -> ownEndpoints);
+                Optional<Address> address =
+                        NodeReport.addressOf(component, status).filter(_ -> ownEndpoints);
                 Optional<ComponentStatus> state =
                         Optional.ofNullable(ComponentStatus.allOf(status).get(component.name()));
                 if (address.isPresent()) {
@@ -87,8 +86,6 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
                 ? CompletableFuture.completedFuture(false)
                 : writer.write(Caller.NODE, commands).thenApply(WriteResult::orThrow);
     }
-
-    
 
     private static void want(Ref ref, String service, Address address, boolean failed, Map<Row, Command> wanted) {
         Instance instance = new Instance(

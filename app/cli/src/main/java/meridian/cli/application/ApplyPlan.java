@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -35,11 +36,12 @@ final class ApplyPlan {
             List<Component<?>> components,
             Inventory inventory,
             Function<Set<String>, ApplyContext> connect) {
-        Map<ResourceType<?>, List<Declaration>> sections = new LinkedHashMap<>();
+        SequencedMap<ResourceType<?>, List<Declaration>> sections = new LinkedHashMap<>();
         ApplicationCommand.typesOf(components).forEach(type -> sections.put(type, file.declarations(type.section())));
         List<String> grants = new ArrayList<>();
         sections.forEach((type, all) -> all.forEach(each -> grants.addAll(type.grants(each.name()))));
-        sections.put(new RoleResource(components, grants), file.declarations(RoleResource.SECTION));
+        // First, because processes start with its user.
+        sections.putFirst(new RoleResource(components, grants), file.declarations(RoleResource.SECTION));
         Set<String> ids = new TreeSet<>();
         sections.forEach(
                 (type, all) -> all.forEach(each -> ids.add(type.section().id(each.name()))));

@@ -44,7 +44,7 @@ public final class Agent implements AutoCloseable {
     final NodeContext node;
     final ProcessConfig config;
     final ClientVariables clientVariables;
-private final String self;
+    private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
@@ -65,7 +65,7 @@ private final String self;
         this.node = node;
         this.config = config;
         this.clientVariables = new ClientVariables(node);
-this.self = node.cluster().self().node().name();
+        this.self = node.cluster().self().node().name();
         this.logs = new InstanceLogs(node, config.logBytes());
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
@@ -112,7 +112,9 @@ this.self = node.cluster().self().node().name();
             caughtUp = true;
         }
         follow(fleet("").below());
-        clientVariables.retain(processes.values().stream().flatMap(each -> each.account().stream()).collect(Collectors.toSet()));
+        clientVariables.retain(processes.values().stream()
+                .flatMap(each -> each.account().stream())
+                .collect(Collectors.toSet()));
     }
 
     private synchronized void follow(Map<String, Fleet> current) {

@@ -1,25 +1,25 @@
 package meridian.autoscale.process;
 
-import meridian.component.NodeLocality;
-import meridian.base.Address;
-import meridian.component.ClientProtocol;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.HashMap;
-import meridian.component.NodeContext;
-import meridian.command.PasswordSource;
-import java.util.Map;
-import java.util.Set;
-import meridian.component.NodeReport;
-import java.util.Optional;
-import java.util.List;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
-import meridian.component.Component;
+import meridian.base.Address;
+import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.component.NodeContext;
+import meridian.component.NodeLocality;
+import meridian.component.NodeReport;
 import meridian.server.Refusal;
 
 /**
@@ -27,7 +27,6 @@ import meridian.server.Refusal;
  * restart while the node has no quorum.
  */
 final class ClientVariables {
-    
 
     private final NodeContext node;
     private final String title;
@@ -45,7 +44,8 @@ final class ClientVariables {
         Optional<ClientProtocol.Login> login = login(user);
         Map<String, String> variables = new HashMap<>();
         for (Component<?> component : report.components()) {
-            component.protocol()
+            component
+                    .protocol()
                     .flatMap(protocol -> NodeReport.addressOf(component, status)
                             .map(address -> new ClientProtocol.Target(List.of(reachable(address)), tls, login))
                             .map(protocol::variables))
@@ -76,7 +76,8 @@ final class ClientVariables {
         }
         Refusal.unless(access.user(user).isPresent(), "there is no user " + user);
         tokens.values().removeIf(issued -> access.token(issued.token().id()).isEmpty());
-        return Optional.of(new ClientProtocol.Login(user, tokens.computeIfAbsent(user, this::createToken).secret()));
+        return Optional.of(new ClientProtocol.Login(
+                user, tokens.computeIfAbsent(user, this::createToken).secret()));
     }
 
     private ApiToken.Issued createToken(String user) {
@@ -86,7 +87,8 @@ final class ClientVariables {
     /** Revokes this node's tokens of other users, and those from before its restart. */
     synchronized void retain(Set<String> users) {
         tokens.keySet().retainAll(users);
-        Set<String> used = tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
+        Set<String> used =
+                tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
         for (Access.Token token : node.access().state().tokens().values()) {
             ApiToken content = token.content();
             if (content.title().equals(title) && !used.contains(content.id())) {

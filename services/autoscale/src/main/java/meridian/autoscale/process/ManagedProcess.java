@@ -1,11 +1,11 @@
 package meridian.autoscale.process;
 
-import java.util.HashMap;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +78,8 @@ final class ManagedProcess implements Supervisor.Program {
         port = agent.assignPort(id);
         enter(Phase.STARTING);
         Site site = agent.node.cluster().self();
-        Map<String, String> variables = new HashMap<>(account().map(agent.clientVariables::of).orElse(Map.of()));
+        Map<String, String> variables =
+                new HashMap<>(account().map(agent.clientVariables::of).orElse(Map.of()));
         variables.put("PORT", Integer.toString(port));
         variables.put("HOST", agent.address(port).host());
         variables.put("INSTANCE", id);

@@ -1,18 +1,18 @@
 package meridian.autoscale.spec;
 
-import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command of which the nodes run copies. It is stored as JSON.
  *
  * @param account the cluster's user as which its instances connect
-* @param service in the registry
+ * @param service in the registry
  * @param health a path, {@code tcp} or {@code none}
  */
 public record ProcessSpec(
@@ -20,7 +20,7 @@ public record ProcessSpec(
         String directory,
         Map<String, String> env,
         @Nullable String account,
-String service,
+        String service,
         String health,
         long memoryBytes,
         long startTimeoutMillis,
@@ -39,8 +39,12 @@ String service,
                         "The program and its arguments. $(PORT) and other variables are substituted."),
                 fields.value("directory", DIRECTORY, "/", "The working directory."),
                 fields.namedValues("env", Kinds.TEXT, "Environment variables."),
-                fields.optional("account", Kinds.TEXT, "A user of the cluster. Instances get the variables of `meridian env` for it.").orElse(null),
-fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.")
+                fields.optional(
+                                "account",
+                                Kinds.TEXT,
+                                "A user of the cluster. Instances get the variables of `meridian env` for it.")
+                        .orElse(null),
+                fields.optional("service", Target.NAME, "Its name in the registry. Default: the target's.")
                         .orElse(target),
                 fields.value(
                         "health",

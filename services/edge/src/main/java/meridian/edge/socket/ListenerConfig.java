@@ -61,6 +61,12 @@ public record ListenerConfig(
     public ListenerConfig withPortOffset(int offset) {
         return reusePort || address.port() == 0
                 ? this
-                : new ListenerConfig(new Address(address.host(), address.port() + offset), tls, proxies, connectionsMax, connectionsPerClientMax, false);
+                : new ListenerConfig(
+                        new Address(address.host(), address.port() + offset),
+                        tls,
+                        proxies,
+                        connectionsMax,
+                        connectionsPerClientMax,
+                        false);
     }
 }

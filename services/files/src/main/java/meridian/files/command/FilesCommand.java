@@ -1,6 +1,5 @@
 package meridian.files.command;
 
-import meridian.command.ApiCall;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Disk;
+import meridian.command.ApiCall;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
@@ -29,9 +29,10 @@ import picocli.CommandLine.Parameters;
 /** Buckets and objects from the command line. */
 public abstract class FilesCommand implements Callable<Integer> {
     /** The user of the connection; empty while access control is off. */
-    public static final ApiCall<Boolean, String> CURRENT_USER = new ApiCall<>("files", "current-user", Boolean.class, String.class);
+    public static final ApiCall<Boolean, String> CURRENT_USER =
+            new ApiCall<>("files", "current-user", Boolean.class, String.class);
 
-private static final String SCHEME = "s3://";
+    private static final String SCHEME = "s3://";
 
     @Mixin
     final FilesOptions options;

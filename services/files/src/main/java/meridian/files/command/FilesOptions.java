@@ -45,10 +45,11 @@ final class FilesOptions {
     }
 
     private Optional<String> user() {
-        return remote.user().or(() -> remote.tls()
-                .map(Remote.ClientTls::certificate)
-                .map(_ -> remote.with(cluster -> FilesCommand.CURRENT_USER.send(cluster, true)))
-                .filter(name -> !name.isEmpty()));
+        return remote.user()
+                .or(() -> remote.tls()
+                        .map(Remote.ClientTls::certificate)
+                        .map(_ -> remote.with(cluster -> FilesCommand.CURRENT_USER.send(cluster, true)))
+                        .filter(name -> !name.isEmpty()));
     }
 
     private CreateTokenResponse token(ClusterConnection cluster, Duration life) {
