@@ -18,9 +18,14 @@ import meridian.testkit.Seeds;
  * @param used the mechanisms that the faults need
  * @param replay the command that replays it
  */
-record Experiment(String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay) {
+record Experiment(
+        String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay, Profile profile) {
     private static final Path RUNS = Path.of("testing", "chaos", "target", "runs");
     private static final int NODES = 3;
+
+    Experiment(String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay) {
+        this(name, seed, nodes, settings, used, replay, Profile.USUAL);
+    }
 
     /** The requested seed, or a fresh one. */
     static long requestedSeed() {
@@ -38,7 +43,8 @@ record Experiment(String name, long seed, int nodes, String settings, Set<Mechan
         System.out.println(name + ": seed " + seed + ", in " + folder);
         Folders.delete(folder);
         Site site = Site.with(used, folder.resolve("hosts"));
-        try (ProcessCluster cluster = new ProcessCluster(folder, nodes, settings, site)) {
+        try (ProcessCluster cluster =
+                new ProcessCluster(folder, nodes, settings + profile.settings(), profile.nodeHeap(), site)) {
             course.run(new Setting(cluster, folder, new SeededRandomness(seed)));
         } catch (AssertionError | RuntimeException failure) {
             throw new ChaosFailure(

@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.FaultMenu;
 import meridian.chaos.fault.Faults;
 import meridian.chaos.host.Mechanisms;
@@ -32,8 +33,9 @@ import picocli.CommandLine.Option;
             "are skipped and listed in the first lines; if the variable CI is set, that is a failure.",
             "",
             "Examples:",
-            "  meridian chaos                        five minutes of everything",
+            "  meridian chaos                        five minutes of the store's workloads",
             "  meridian chaos --minutes 60           an hour",
+            "  meridian chaos --all --minutes 60     an hour of all workloads and all faults",
             "  meridian chaos --seed 42              the faults of seed 42 again",
             "  meridian chaos --faults kill,oneway --workload kv,lock",
             "                                        some faults, some clients",
@@ -82,6 +84,12 @@ public final class Main implements Callable<Integer> {
             description = "Report folder (default: below testing/chaos/target/reports).")
     private @Nullable Path report;
 
+    @Option(
+            names = "--all",
+            description =
+                    "All workloads but the canaries, in four phases at a lower request rate, and every fault at least once. --workload and --faults narrow it.")
+    private boolean all;
+
     @Option(names = "--record", description = "Add the run's tables to docs/reliability.md.")
     private boolean record;
 
@@ -124,15 +132,15 @@ public final class Main implements Callable<Integer> {
             throw new ChaosFailure("--nodes " + nodes + ": choose 3, 5 or 6");
         }
         long chosen = Optional.ofNullable(seed).orElseGet(Experiment::requestedSeed);
-        List<WorkloadKind> kinds = workloads.isEmpty()
-                ? WorkloadKind.usual()
-                : workloads.stream().map(WorkloadKind::parse).toList();
         FaultMenu menu = menu();
+        List<Phase> phases = phases(menu.chosen());
         String settings = NodeFile.SMALL
-                + kinds.stream().map(WorkloadKind::settingsIfNamed).collect(Collectors.joining());
-        Experiment experiment = new Experiment("chaos", chosen, nodes, settings, menu.needs(), replay(chosen));
-        Schedule schedule = Schedule.drawn(menu.chosen(), Duration.ofMinutes(minutes));
-        ChaosRun run = new ChaosRun(experiment, kinds, menu, schedule, reportFolder(chosen), System.out::println);
+                + Phase.workloadsOf(phases).stream()
+                        .map(kind -> kind.settingsIfNamed(Site.harnessAddress(menu.needs())))
+                        .collect(Collectors.joining());
+        Experiment experiment = new Experiment(
+                "chaos", chosen, nodes, settings, menu.needs(), replay(chosen), all ? Profile.ALL : Profile.USUAL);
+        ChaosRun run = new ChaosRun(experiment, phases, menu, reportFolder(chosen), System.out::println);
         try {
             run.run();
         } finally {
@@ -143,13 +151,26 @@ public final class Main implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
+    private List<Phase> phases(List<Fault> chosen) {
+        Duration length = Duration.ofMinutes(minutes);
+        if (all && workloads.isEmpty()) {
+            return Phase.ofAllWorkloads(chosen, length);
+        }
+        List<WorkloadKind> kinds = workloads.isEmpty()
+                ? WorkloadKind.usual()
+                : workloads.stream().map(WorkloadKind::parse).toList();
+        return List.of(
+                all ? Phase.inPasses(kinds, chosen, length, chosen) : new Phase(kinds, Schedule.drawn(chosen, length)));
+    }
+
     private FaultMenu menu() {
         Mechanisms machine = Product.installed().probe();
         FaultMenu menu = faults.isEmpty()
-                ? FaultMenu.possible(Faults.usual(), machine)
+                ? FaultMenu.possible(all ? Faults.all() : Faults.usual(), machine)
                 : FaultMenu.of(faults, Faults.all(), machine);
-        if (!menu.leftOut().isEmpty() && System.getenv("CI") != null) {
-            throw new ChaosFailure("In CI nothing is left out, but " + String.join("; ", menu.leftOut()));
+        if (!menu.leftOut().isEmpty() && (all || System.getenv("CI") != null)) {
+            throw new ChaosFailure(
+                    "In CI and with --all nothing is left out, but " + String.join("; ", menu.leftOut()));
         }
         return menu;
     }
@@ -166,6 +187,9 @@ public final class Main implements Callable<Integer> {
 
     private String replay(long chosen) {
         List<String> words = new ArrayList<>(List.of("./meridian chaos --seed " + chosen));
+        if (all) {
+            words.add("--all");
+        }
         words.add("--minutes " + minutes);
         words.add("--nodes " + nodes);
         if (!workloads.isEmpty()) {

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -19,15 +20,15 @@ public final class NodeProcess {
     private static final Duration EXIT_MAX = Duration.ofSeconds(30);
 
     private final NodeLayout place;
-    private final Product product;
+    private final List<String> command;
     private final Site site;
     private @Nullable Process process;
     private boolean paused;
     private boolean reported;
 
-    NodeProcess(NodeLayout place, Product product, Site site) {
+    NodeProcess(NodeLayout place, List<String> command, Site site) {
         this.place = place;
-        this.product = product;
+        this.command = command;
         this.site = site;
     }
 
@@ -45,12 +46,11 @@ public final class NodeProcess {
         Folders.delete(place.scratch());
         Folders.create(place.scratch());
         try {
-            process = ChildLauncher.start(
-                    new ProcessBuilder(site.command(place, product.node(place.configuration(), place.scratch())))
-                            .directory(place.folder().toFile())
-                            .redirectInput(new File("/dev/null"))
-                            .redirectErrorStream(true)
-                            .redirectOutput(Redirect.appendTo(place.output().toFile())));
+            process = ChildLauncher.start(new ProcessBuilder(site.command(place, command))
+                    .directory(place.folder().toFile())
+                    .redirectInput(new File("/dev/null"))
+                    .redirectErrorStream(true)
+                    .redirectOutput(Redirect.appendTo(place.output().toFile())));
         } catch (IOException e) {
             throw new ChaosFailure("Cannot start " + id() + ": " + e.getMessage(), e);
         }

@@ -35,23 +35,23 @@ public final class ProcessCluster implements AutoCloseable {
      * @param settings extra configuration, the same for all nodes
      * @param site hosts the nodes; closed with the cluster
      */
-    ProcessCluster(Path folder, int count, String settings, Site site) {
+    ProcessCluster(Path folder, int count, String settings, List<String> heap, Site site) {
         this.site = site;
         cleanup.later(site::close);
         try {
-            prepare(site.places(count, Folders.create(folder)), settings);
+            prepare(site.places(count, Folders.create(folder)), settings, heap);
         } catch (RuntimeException failure) {
             close();
             throw failure;
         }
     }
 
-    private void prepare(List<NodeLayout> places, String settings) {
+    private void prepare(List<NodeLayout> places, String settings, List<String> heap) {
         Product product = Product.installed();
         for (NodeLayout place : places) {
             Folders.create(place.folder());
             Folders.write(place.configuration(), NodeFile.write("chaos", place, places, site, settings));
-            NodeProcess node = new NodeProcess(place, product, site);
+            NodeProcess node = new NodeProcess(place, product.node(place.configuration(), place.scratch(), heap), site);
             cleanup.later(node::kill);
             nodes.put(node, new ControlPort(http, place.metrics()));
         }

@@ -21,7 +21,7 @@ record Product(Path home, Path build) {
     private static final String LAUNCHER = "meridian";
 
     /** Several nodes share a small machine with other work. */
-    private static final List<String> SMALL = List.of("-Xms32m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
+    private static final List<String> SMALL = List.of("-XX:TieredStopAtLevel=1");
 
     /** As set by the launcher; otherwise its newest build, which {@code ./meridian test} updates first. */
     static Product installed() {
@@ -51,8 +51,9 @@ record Product(Path home, Path build) {
     }
 
     /** @param scratch where the process may put temporary files */
-    List<String> node(Path configuration, Path scratch) {
+    List<String> node(Path configuration, Path scratch, List<String> heap) {
         List<String> options = new ArrayList<>(SMALL);
+        options.addAll(heap);
         options.add("-Djava.io.tmpdir=" + scratch);
         return new Installation(home, build, Components.ALL).node(options, configuration);
     }

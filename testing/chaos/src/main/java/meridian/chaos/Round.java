@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.chaos.base.Await;
@@ -30,6 +31,8 @@ import meridian.testkit.SeededRandomness;
 final class Round {
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(1);
 
+    private static final String RECOVERED = "the cluster recovered in time";
+
     private final ProcessCluster cluster;
     private final Plan plan;
     private final Timeline timeline;
@@ -50,7 +53,7 @@ final class Round {
         long start = cluster.revision(cluster.nodes().getFirst()) + 1;
         List<Workload> workloads = new ArrayList<>();
         try {
-            plan.workloads().forEach((name, maker) -> workloads.add(maker.create(stage(name))));
+            plan.workloads().forEach((name, maker) -> workloads.add(maker.create(stage(name, randomness.fork()))));
             List<Finding> findings = check(workloads, start, folder);
             Map<String, Workload.Count> counts = new LinkedHashMap<>();
             workloads.forEach(it -> counts.put(it.name(), it.count()));
@@ -61,27 +64,55 @@ final class Round {
         }
     }
 
-    private WorkloadContext stage(String name) {
-        return new WorkloadContext(cluster.endpoints(), plan.prefix(), name, timeline, randomness.fork());
+    private WorkloadContext stage(String name, SeededRandomness draws) {
+        return new WorkloadContext(cluster.endpoints(), plan.prefix(), name, timeline, draws, plan.slowdown());
     }
 
     private List<Finding> check(List<Workload> workloads, long start, Path folder) {
         List<Finding> findings = new ArrayList<>();
-        try (AvailabilityProbe _ = new AvailabilityProbe(cluster.endpoints(), timeline)) {
+        try (AvailabilityProbe _ = new AvailabilityProbe(stage("probe", randomness))) {
             findings.add(Finding.of("every fault was healed", () -> torment(workloads)));
-            findings.add(Finding.of(
-                    "the cluster recovered in time", () -> new Recovery(cluster, workloads, timeline).require()));
+            findings.add(Finding.of(RECOVERED, () -> new Recovery(cluster, workloads, timeline).require()));
         }
-        if (findings.stream().allMatch(Finding::isGood)) {
-            workloads.forEach(Workload::stop);
-            FinalState truth =
-                    FinalState.request(cluster.endpoints(), Bytes.utf8(plan.prefix()), start, cluster.hashes());
-            truth.save(folder);
-            findings.add(truth.agreement());
-            findings.add(truth.timeliness(Instant.ofEpochMilli(Machine.clock().unixMillis())));
-            workloads.forEach(it -> findings.addAll(it.verify(truth)));
+        if (findings.getLast().isGood()) {
+            findings.add(Finding.of("the final state was read", () -> verify(workloads, start, folder, findings)));
         }
         return List.copyOf(findings);
+    }
+
+    /** A workload that fails to stop or to read its data does not prevent the checks of the others. */
+    private void verify(List<Workload> workloads, long start, Path folder, List<Finding> findings) {
+        awaitQuietTime(workloads);
+        List<Workload> stopped = new ArrayList<>();
+        for (Workload each : workloads) {
+            attempt(each, () -> {
+                        each.stop();
+                        stopped.add(each);
+                    })
+                    .ifPresent(findings::add);
+        }
+        FinalState truth = FinalState.request(cluster.endpoints(), Bytes.utf8(plan.prefix()), start, cluster.hashes());
+        truth.save(folder);
+        findings.add(truth.agreement());
+        findings.add(truth.timeliness(Instant.ofEpochMilli(Machine.clock().unixMillis())));
+        for (Workload each : stopped) {
+            attempt(each, () -> each.verify(truth).forEach(found -> findings.add(found.about(each.name()))))
+                    .ifPresent(findings::add);
+        }
+    }
+
+    private static Optional<Finding> attempt(Workload workload, Runnable step) {
+        return Optional.of(Finding.of("its history could be checked", step).about(workload.name()))
+                .filter(found -> !found.isGood());
+    }
+
+    /** Slower clients get more time, so that they complete as many requests between two faults. */
+    private void awaitQuietTime(List<Workload> workloads) {
+        Stream.concat(
+                        Stream.of(BETWEEN_FAULTS.multipliedBy(plan.slowdown() - 1L)),
+                        workloads.stream().map(Workload::quietTime))
+                .max(Duration::compareTo)
+                .ifPresent(Await::pause);
     }
 
     private void torment(List<Workload> workloads) {
@@ -89,6 +120,7 @@ final class Round {
         workloads.forEach(Workload::start);
         Await.pause(BETWEEN_FAULTS);
         for (Fault fault : plan.faults()) {
+            awaitQuietTime(workloads);
             workloads.forEach(Workload::awaitReplicas);
             workloads.forEach(Workload::refresh);
             log.accept(saboteur.inject(fault));
@@ -109,17 +141,26 @@ final class Round {
      *
      * @param name the prefix of all its keys
      * @param workloads by name
+     * @param slowdown multiplies the clients' think times
      */
-    record Plan(String name, Map<String, Workload.Factory> workloads, List<Fault> faults) {
+    record Plan(String name, Map<String, Workload.Factory> workloads, List<Fault> faults, int slowdown) {
         Plan {
             workloads = new LinkedHashMap<>(workloads);
             faults = List.copyOf(faults);
+        }
+
+        Plan(String name, Map<String, Workload.Factory> workloads, List<Fault> faults) {
+            this(name, workloads, faults, 1);
         }
 
         static Plan of(String name, List<WorkloadKind> kinds, List<Fault> faults) {
             Map<String, Workload.Factory> workloads = new LinkedHashMap<>();
             kinds.forEach(kind -> workloads.put(kind.word(), kind.maker()));
             return new Plan(name, workloads, faults);
+        }
+
+        Plan slowedDown(int factor) {
+            return new Plan(name, workloads, faults, factor);
         }
 
         String prefix() {
@@ -131,13 +172,11 @@ final class Round {
     record Report(Map<String, Workload.Count> counts, List<Finding> findings) {
         /** Throws unless every checker passed. */
         void requireGood() {
-            List<Finding> bad =
-                    findings.stream().filter(finding -> !finding.isGood()).toList();
-            if (!bad.isEmpty()) {
-                throw new AssertionError(bad.stream()
-                        .map(it -> it.checker() + "? " + it.problem())
-                        .collect(Collectors.joining("\n")));
-            }
+            Finding.requireGood(findings);
+        }
+
+        boolean hasRecovered() {
+            return findings.contains(new Finding(RECOVERED, ""));
         }
     }
 }

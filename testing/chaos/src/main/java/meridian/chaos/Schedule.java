@@ -1,8 +1,16 @@
 package meridian.chaos;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.Faults;
 import meridian.testkit.SeededRandomness;
@@ -15,7 +23,7 @@ public interface Schedule {
     /**
      * The faults of the next round; empty if there is none.
      *
-     * @param round its number, from 1
+     * @param round its number in the phase, from 1
      * @param elapsed how long the run has been going on
      */
     Optional<List<Fault>> next(int round, Duration elapsed, SeededRandomness randomness);
@@ -25,6 +33,31 @@ public interface Schedule {
         return (_, elapsed, randomness) -> elapsed.compareTo(length) < 0
                 ? Optional.of(Faults.draw(from, FAULTS_PER_ROUND, randomness))
                 : Optional.empty();
+    }
+
+    /**
+     * Repeated passes over all these faults, each in a new order. Faults share a round only if they are of the same group.
+     *
+     * @param length no round but the first starts after this time, unless a required fault has not been injected yet
+     */
+    static Schedule inPasses(List<Fault> faults, Duration length, List<Fault> required, Function<Fault, ?> groupOf) {
+        Queue<List<Fault>> pass = new ArrayDeque<>();
+        Set<Fault> unused = new HashSet<>(required);
+        return (round, elapsed, randomness) -> {
+            if (round > 1 && unused.isEmpty() && elapsed.compareTo(length) >= 0) {
+                return Optional.empty();
+            }
+            if (pass.isEmpty()) {
+                Faults.shuffled(faults, randomness).stream()
+                        .collect(Collectors.groupingBy(groupOf, LinkedHashMap::new, Collectors.toList()))
+                        .values()
+                        .forEach(group -> group.stream()
+                                .gather(Gatherers.windowFixed(FAULTS_PER_ROUND))
+                                .forEach(pass::add));
+            }
+            pass.element().forEach(unused::remove);
+            return Optional.of(pass.remove());
+        };
     }
 
     /** One round, with each of these once, in an order that the seed decides. */

@@ -19,6 +19,11 @@ sealed interface Site extends AutoCloseable permits Loopback, IsolatedSite {
         return used.isEmpty() ? new Loopback() : new IsolatedSite(folder, used);
     }
 
+    /** Where the nodes of such a site reach this process. */
+    static String harnessAddress(Set<Mechanism> used) {
+        return used.isEmpty() ? "127.0.0.1" : Network.HARNESS_ADDRESS;
+    }
+
     /** Empty places for this many nodes. */
     List<NodeLayout> places(int count, Path folder);
 

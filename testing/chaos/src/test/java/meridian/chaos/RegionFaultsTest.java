@@ -28,7 +28,8 @@ class RegionFaultsTest {
             round(setting.cluster(), Round.Plan.of("apart", List.of(WorkloadKind.SPACES), FAULTS), setting.folder())
                     .requireGood();
 
-            Map<String, Workload.Factory> misrouted = Map.of("spaces", stage -> new SpacesWorkload(stage, _ -> "eu"));
+            Map<String, Workload.Factory> misrouted =
+                    Map.of("spaces", stage -> new SpacesWorkload(stage, _ -> "spaces-eu"));
             Round.Report canary =
                     round(setting.cluster(), new Round.Plan("mixed", misrouted, List.of()), setting.folder());
             assertThat(canary.findings())

@@ -37,7 +37,7 @@ final class ShortRun {
         Experiment experiment = new Experiment(name, seed, NODES, NodeFile.SMALL, menu.needs(), Seeds.replay(seed));
         Path report = ChaosRun.defaultReport(name, seed);
         Schedule once = Schedule.once(menu.chosen());
-        new ChaosRun(experiment, workloads, menu, once, report, this::send).run();
+        new ChaosRun(experiment, List.of(new Phase(workloads, once)), menu, report, this::send).run();
         return report;
     }
 

@@ -14,7 +14,7 @@ import meridian.chaos.base.Folders;
 
 /** A loop device with its own ext4 file system, which can lose power independently. */
 public final class LoopDisk implements AutoCloseable {
-    static final long BYTES_DEFAULT = 2L << 30;
+    static final long BYTES_DEFAULT = 8L << 30;
 
     private static final Duration RELEASE_MAX = Duration.ofSeconds(20);
     private static final String FILLER = "filler";

@@ -23,7 +23,7 @@ public final class Network implements AutoCloseable {
 
     private static final String BRIDGE = "hosts";
     private static final String PREFIX = "10.213.0.";
-    private static final int OWN_NUMBER = 254;
+    public static final String HARNESS_ADDRESS = PREFIX + 254;
     private static final int HOSTS_MAX = 100;
     private static final int ALL = 100;
 
@@ -51,9 +51,9 @@ public final class Network implements AutoCloseable {
     private void bridge() {
         ip("link", "add", BRIDGE, "type", "bridge");
         undo.later(() -> ip("link", "delete", BRIDGE));
-        ip("address", "add", PREFIX + OWN_NUMBER + "/24", "dev", BRIDGE);
+        ip("address", "add", HARNESS_ADDRESS + "/24", "dev", BRIDGE);
         ip("link", "set", BRIDGE, "up");
-        addresses.put(HARNESS, PREFIX + OWN_NUMBER);
+        addresses.put(HARNESS, HARNESS_ADDRESS);
     }
 
     /** Creates a host. Its name must be short, since the interface name derives from it. */

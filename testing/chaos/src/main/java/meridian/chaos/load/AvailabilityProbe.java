@@ -20,12 +20,14 @@ public final class AvailabilityProbe implements AutoCloseable {
     private static final Bytes KEY = Bytes.utf8("pulse");
 
     private final Timeline timeline;
+    private final Duration interval;
     private final List<StoreClient> nodes;
     private volatile boolean closed;
 
-    public AvailabilityProbe(List<Endpoint> endpoints, Timeline timeline) {
-        this.timeline = timeline;
-        this.nodes = endpoints.stream().map(StoreClient::new).toList();
+    public AvailabilityProbe(WorkloadContext stage) {
+        this.timeline = stage.timeline();
+        this.interval = stage.probeInterval(EVERY);
+        this.nodes = stage.connect();
         timeline.beginWrites();
         nodes.forEach(node -> Thread.ofVirtual().start(() -> beat(node)));
     }
@@ -38,7 +40,7 @@ public final class AvailabilityProbe implements AutoCloseable {
             } else {
                 node.retryNow();
             }
-            Await.pause(EVERY);
+            Await.pause(interval);
         }
     }
 

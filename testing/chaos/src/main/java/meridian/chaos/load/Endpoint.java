@@ -4,8 +4,11 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.server.TlsFiles;
 
 /**
  * A node's client endpoints.
@@ -15,6 +18,9 @@ import meridian.base.NodeId;
  */
 public record Endpoint(
         NodeId node, Address address, Map<String, Address> ports, Optional<Path> certificates, String space) {
+    /** By folder. Creating a factory is too slow to do it for each connection. */
+    private static final Map<Path, SSLSocketFactory> SOCKETS = new ConcurrentHashMap<>();
+
     public Address port(String component) {
         return Objects.requireNonNull(ports.get(component), component);
     }
@@ -22,6 +28,16 @@ public record Endpoint(
     /** The CA of the node's certificate. */
     public Optional<Path> authority() {
         return certificates.map(folder -> folder.resolve("nodes-authority.crt"));
+    }
+
+    /** Sockets with the root user's certificate, if these ports use TLS. */
+    public Optional<SSLSocketFactory> tls() {
+        return certificates.map(folder -> SOCKETS.computeIfAbsent(
+                folder,
+                _ -> TlsFiles.clientSockets(
+                        authority().orElseThrow(),
+                        folder.resolve("client-root.crt"),
+                        folder.resolve("client-root.key"))));
     }
 
     /** For another space than the default one, which has no name here. */

@@ -17,11 +17,30 @@ public record Finding(String checker, String problem) {
             return new Finding(checker, "");
         } catch (AssertionError | ChaosFailure e) {
             return new Finding(checker, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            return new Finding(checker, e.toString());
         }
     }
 
     public boolean isGood() {
         return problem.isEmpty();
+    }
+
+    /** The same, named after the workload or space that it is about. */
+    public Finding about(String subject) {
+        return new Finding(subject + ": " + checker, problem);
+    }
+
+    /** A line for each that did not pass. */
+    public static String problems(Collection<Finding> findings) {
+        return findings.stream()
+                .filter(it -> !it.isGood())
+                .map(it -> it.checker + "? " + it.problem)
+                .collect(Collectors.joining("\n"));
+    }
+
+    public static void requireGood(Collection<Finding> findings) {
+        require(findings.stream().allMatch(Finding::isGood), "%s", problems(findings));
     }
 
     public static void require(boolean holds, String format, Object... arguments) {

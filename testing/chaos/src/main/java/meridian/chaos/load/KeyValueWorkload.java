@@ -51,14 +51,7 @@ public final class KeyValueWorkload implements Workload {
         stage.endpoints().forEach(it -> connections.put(it, new StoreClient(it)));
         for (int place = 0; place < KEYS; place++) {
             for (int i = 0; i < CLIENTS_PER_KEY; i++) {
-                clients.add(new LoadClient(
-                        "k" + place + "c" + i,
-                        keys,
-                        place,
-                        notebook,
-                        answerers,
-                        stage.randomness().fork(),
-                        () -> over));
+                clients.add(new LoadClient("k" + place + "c" + i, keys, place, notebook, answerers, stage, () -> over));
             }
         }
     }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.SeededRandomness;
@@ -31,6 +30,7 @@ final class LoadClient implements Runnable {
     private final int place;
     private final HistoryRecorder notebook;
     private final List<KeyValueClient> nodes;
+    private final WorkloadContext stage;
     private final SeededRandomness randomness;
     private final BooleanSupplier over;
     private int life;
@@ -45,14 +45,15 @@ final class LoadClient implements Runnable {
             int place,
             HistoryRecorder notebook,
             List<KeyValueClient> nodes,
-            SeededRandomness randomness,
+            WorkloadContext stage,
             BooleanSupplier over) {
         this.name = name;
         this.keys = keys;
         this.place = place;
         this.notebook = notebook;
         this.nodes = nodes;
-        this.randomness = randomness;
+        this.stage = stage;
+        this.randomness = stage.randomness().fork();
         this.over = over;
     }
 
@@ -70,7 +71,7 @@ final class LoadClient implements Runnable {
         switch (notebook.request(name + "." + life, node, request, randomness.between(TIMEOUT_MIN, TIMEOUT_MAX))) {
             case Reply.Responded<Output>(Output response, long _) -> {
                 learn(response);
-                Await.pause(randomness.between(THINKING_MIN, THINKING_MAX));
+                stage.think(randomness.between(THINKING_MIN, THINKING_MAX));
             }
             case Reply.Never<Output> _ -> retreat(node);
             case Reply.Unknown<Output> _ -> {
@@ -113,6 +114,6 @@ final class LoadClient implements Runnable {
 
     private void retreat(KeyValueClient node) {
         node.retryNow();
-        Await.pause(PAUSE_AFTER_FAILURE);
+        stage.think(PAUSE_AFTER_FAILURE);
     }
 }

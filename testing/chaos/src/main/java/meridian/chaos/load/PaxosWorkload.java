@@ -28,7 +28,8 @@ final class PaxosWorkload implements Workload {
                 stage.everything(),
                 stage.name(),
                 stage.timeline(),
-                stage.randomness()));
+                stage.randomness(),
+                stage.slowdown()));
     }
 
     @Override

@@ -65,14 +65,10 @@ final class ShardsWorkload implements Workload {
     @Override
     public void start() {
         awaitReplicas();
-        Function<String, WorkloadContext> within = name -> new WorkloadContext(
-                endpoints,
-                stage.prefix(),
-                name,
-                stage.timeline(),
-                stage.randomness().fork());
-        workloads.addAll(
-                List.of(new TransactionWorkload(within.apply("txn")), new WatchWorkload(within.apply("watch"))));
+
+        workloads.addAll(List.of(
+                new TransactionWorkload(stage.part("txn", endpoints)),
+                new WatchWorkload(stage.part("watch", endpoints))));
         workloads.forEach(Workload::start);
         operator.start();
     }

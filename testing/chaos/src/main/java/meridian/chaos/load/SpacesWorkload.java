@@ -39,7 +39,6 @@ public final class SpacesWorkload implements Workload {
     private final List<Part> parts;
     private final Map<String, Long> starts = new HashMap<>();
 
-    /** A space is named after its first home region. */
     private record Part(String space, List<Endpoint> endpoints, List<Workload> workloads) {}
 
     public SpacesWorkload(WorkloadContext stage) {
@@ -50,24 +49,25 @@ public final class SpacesWorkload implements Workload {
     public SpacesWorkload(WorkloadContext stage, UnaryOperator<String> route) {
         this.stage = stage;
         this.parts = HOMES.stream()
+                .map(this::space)
                 .map(space -> {
                     List<Endpoint> endpoints = stage.endpoints().stream()
                             .map(each -> each.in(route.apply(space)))
                             .toList();
-                    Function<String, WorkloadContext> within = name -> new WorkloadContext(
-                            endpoints,
-                            stage.prefix(),
-                            name,
-                            stage.timeline(),
-                            stage.randomness().fork());
+
                     return new Part(
                             space,
                             endpoints,
                             List.of(
-                                    new KeyValueWorkload(within.apply("kv")),
-                                    new StalenessWorkload(within.apply("age"))));
+                                    new KeyValueWorkload(stage.part("kv", endpoints)),
+                                    new StalenessWorkload(stage.part("age", endpoints))));
                 })
                 .toList();
+    }
+
+    /** A space is named after its workload and its first home region. */
+    private String space(String home) {
+        return stage.name() + "-" + home;
     }
 
     /** It also moves the spaces between the regions. */
@@ -95,12 +95,12 @@ public final class SpacesWorkload implements Workload {
             var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(MOVE_INTERVAL);
             if (readLeases) {
                 spaces.setReadLeases(SetReadLeasesRequest.newBuilder()
-                        .setName(random.pick(HOMES))
+                        .setName(random.pick(parts).space)
                         .setEnabled(random.chance(SHARE_WITH_LEASES))
                         .build());
             }
             spaces.setHome(SetHomeRequest.newBuilder()
-                    .setName(random.pick(HOMES))
+                    .setName(random.pick(parts).space)
                     .setHome(random.pick(REGIONS))
                     .build());
             moves.incrementAndGet();
@@ -134,11 +134,11 @@ public final class SpacesWorkload implements Workload {
 
     @Override
     public synchronized void awaitReplicas() {
-        HOMES.forEach(space -> new WholeSpace(
+        HOMES.forEach(home -> new WholeSpace(
                         stage.endpoints(),
                         CreateSpaceRequest.newBuilder()
-                                .setName(space)
-                                .setHome(space)
+                                .setName(space(home))
+                                .setHome(home)
                                 .setSurvive("region")
                                 .setReadLeases(readLeases)
                                 .build())
@@ -182,8 +182,7 @@ public final class SpacesWorkload implements Workload {
             Stream.concat(
                             Stream.of(truth.agreement()),
                             part.workloads.stream().flatMap(each -> each.verify(truth).stream()))
-                    .forEach(found ->
-                            findings.add(new Finding("space " + part.space + ": " + found.checker(), found.problem())));
+                    .forEach(found -> findings.add(found.about(part.space)));
         }
         return findings;
     }
@@ -191,7 +190,7 @@ public final class SpacesWorkload implements Workload {
     @Override
     public void save(Path folder) {
         for (Part part : parts) {
-            Path own = folder.resolve("space-" + part.space);
+            Path own = folder.resolve(part.space);
             Machine.disk().createFolders(own);
             part.workloads.forEach(each -> each.save(own));
         }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import meridian.chaos.base.Await;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend.Step;
 import meridian.testkit.SeededRandomness;
@@ -23,7 +22,7 @@ import meridian.testkit.SeededRandomness;
 final class SqlClient {
     private final String url;
     private final TransactionHistory history;
-    private final Timeline timeline;
+    private final WorkloadContext stage;
     private final SeededRandomness random;
     private String name = "";
 
@@ -31,12 +30,7 @@ final class SqlClient {
         void run(Connection connection) throws SQLException;
     }
 
-    SqlClient(
-            Endpoint node,
-            String synchronousCommit,
-            TransactionHistory history,
-            Timeline timeline,
-            SeededRandomness random) {
+    SqlClient(Endpoint node, String synchronousCommit, TransactionHistory history, WorkloadContext stage) {
         this.url = "jdbc:postgresql://" + node.port("postgres") + "/" + SqlWorkload.DATABASE
                 + "?user=chaos&socketTimeout=4&connectTimeout=2&options=-csynchronous_commit%3D" + synchronousCommit
                 + node.certificates()
@@ -45,8 +39,8 @@ final class SqlClient {
                                 + "&sslkey=" + folder.resolve("client-root.key") + "&pemKeyAlgorithm=EC")
                         .orElse("");
         this.history = history;
-        this.timeline = timeline;
-        this.random = random;
+        this.stage = stage;
+        this.random = stage.randomness().fork();
     }
 
     /** Each connection is a new client in the history. */
@@ -57,7 +51,7 @@ final class SqlClient {
             work.run(connection);
             return true;
         } catch (SQLException _) {
-            Await.pause(Duration.ofMillis(100));
+            stage.think(Duration.ofMillis(100));
             return false;
         }
     }
@@ -91,7 +85,7 @@ final class SqlClient {
                                             : new Step.Read(list))
                                     .toList());
                     transfer(connection);
-                    Await.pause(random.between(Duration.ofMillis(50), Duration.ofMillis(250)));
+                    stage.think(random.between(Duration.ofMillis(50), Duration.ofMillis(250)));
                 }
             });
         }
@@ -113,7 +107,7 @@ final class SqlClient {
             return;
         }
         History.Call<List<Step>, List<List<Long>>> call = history.lists().invoke(name, steps);
-        long requested = timeline.nanos();
+        long requested = stage.timeline().nanos();
         List<List<Long>> read = new ArrayList<>();
         for (Step step : steps) {
             String items = query(
@@ -128,7 +122,7 @@ final class SqlClient {
         }
         connection.commit();
         call.responded(read);
-        timeline.responded(requested, true);
+        stage.timeline().responded(requested, true);
         history.listsAnswered();
     }
 

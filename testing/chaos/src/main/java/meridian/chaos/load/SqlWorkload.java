@@ -44,12 +44,7 @@ final class SqlWorkload implements Workload {
     }
 
     private SqlClient client(Endpoint node) {
-        return new SqlClient(
-                node,
-                synchronousCommit,
-                history,
-                stage.timeline(),
-                stage.randomness().fork());
+        return new SqlClient(node, synchronousCommit, history, stage);
     }
 
     /** Also shows that each former primary has rejoined. */

@@ -55,7 +55,7 @@ final class StalenessWorkload implements Workload {
                 while (!over) {
                     client.retryNow();
                     action.accept(client);
-                    Await.pause(BETWEEN);
+                    stage.think(BETWEEN);
                 }
             }
         }));

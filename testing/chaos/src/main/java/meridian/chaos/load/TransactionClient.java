@@ -39,7 +39,7 @@ final class TransactionClient implements Runnable {
     private final String name;
     private final TransactionHistory notes;
     private final List<StoreClient> nodes;
-    private final Timeline timeline;
+    private final WorkloadContext stage;
     private final SeededRandomness randomness;
     private final BooleanSupplier over;
     private int life;
@@ -48,14 +48,13 @@ final class TransactionClient implements Runnable {
             String name,
             TransactionHistory notes,
             List<StoreClient> nodes,
-            Timeline timeline,
-            SeededRandomness randomness,
+            WorkloadContext stage,
             BooleanSupplier over) {
         this.name = name;
         this.notes = notes;
         this.nodes = nodes;
-        this.timeline = timeline;
-        this.randomness = randomness;
+        this.stage = stage;
+        this.randomness = stage.randomness().fork();
         this.over = over;
     }
 
@@ -69,7 +68,7 @@ final class TransactionClient implements Runnable {
             } else {
                 read(node, notes.allAccounts(), found -> useAccounts(node, found));
             }
-            Await.pause(randomness.between(THINKING_MIN, THINKING_MAX));
+            stage.think(randomness.between(THINKING_MIN, THINKING_MAX));
         }
     }
 
@@ -87,9 +86,9 @@ final class TransactionClient implements Runnable {
         RangeRequest request = EtcdMessages.all(prefix).toBuilder()
                 .setSerializable(randomness.chance(STALE))
                 .build();
-        long requested = timeline.nanos();
+        long requested = stage.timeline().nanos();
         if (node.read(request, timeout()) instanceof Reply.Responded<RangeResponse>(RangeResponse found, long _)) {
-            timeline.responded(requested, false);
+            stage.timeline().responded(requested, false);
             use.of(found.getKvsList());
         } else {
             node.retryNow();
@@ -103,10 +102,10 @@ final class TransactionClient implements Runnable {
         List<Step> steps = steps(TransactionHistory.lists(prefix));
         TxnRequest request = transaction(steps, found);
         History.Call<List<Step>, List<List<Long>>> call = notes.lists().invoke(name + "." + life, steps);
-        long requested = timeline.nanos();
+        long requested = stage.timeline().nanos();
         switch (node.transact(request, timeout())) {
             case Reply.Responded<TxnResponse>(TxnResponse response, long _) -> {
-                timeline.responded(requested, true);
+                stage.timeline().responded(requested, true);
                 if (response.getSucceeded()) {
                     call.responded(read(response));
                     notes.listsAnswered();
@@ -217,10 +216,10 @@ final class TransactionClient implements Runnable {
     }
 
     private void transfer(StoreClient node, TxnRequest request) {
-        long requested = timeline.nanos();
+        long requested = stage.timeline().nanos();
         switch (node.transact(request, timeout())) {
             case Reply.Responded<TxnResponse>(TxnResponse response, long _) -> {
-                timeline.responded(requested, true);
+                stage.timeline().responded(requested, true);
                 if (response.getSucceeded()) {
                     notes.transferred();
                 }

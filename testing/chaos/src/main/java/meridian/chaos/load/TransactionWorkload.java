@@ -31,13 +31,7 @@ public final class TransactionWorkload implements Workload {
     @Override
     public void start() {
         for (int i = 0; i < CLIENTS; i++) {
-            TransactionClient client = new TransactionClient(
-                    "t" + i,
-                    notes,
-                    connections,
-                    stage.timeline(),
-                    stage.randomness().fork(),
-                    () -> over);
+            TransactionClient client = new TransactionClient("t" + i, notes, connections, stage, () -> over);
             threads.add(Thread.ofVirtual().start(client));
         }
     }

@@ -54,14 +54,14 @@ public final class WatchWorkload implements Workload {
                 .mapToObj(i -> Bytes.utf8(stage.prefix() + "k" + i))
                 .toList();
         for (int i = 0; i < WRITERS; i++) {
-            WatchWriter writer = new WatchWriter(
-                    "w" + i, keys, connections, stage.randomness().fork());
+            WatchWriter writer = new WatchWriter("w" + i, keys, connections, stage);
             threads.add(Thread.ofVirtual().start(() -> write(writer)));
         }
     }
 
     private void write(WatchWriter writer) {
         while (!over) {
+            writer.think();
             long requested = stage.timeline().nanos();
             switch (writer.step()) {
                 case Reply.Responded<?> _ -> {

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.testkit.SeededRandomness;
 
 /** Repeatedly changes several keys atomically, on any node. */
@@ -20,18 +19,23 @@ final class WatchWriter {
     private final String name;
     private final List<Bytes> keys;
     private final List<StoreClient> nodes;
+    private final WorkloadContext stage;
     private final SeededRandomness randomness;
     private int values;
 
-    WatchWriter(String name, List<Bytes> keys, List<StoreClient> nodes, SeededRandomness randomness) {
+    WatchWriter(String name, List<Bytes> keys, List<StoreClient> nodes, WorkloadContext stage) {
         this.name = name;
         this.keys = keys;
         this.nodes = nodes;
-        this.randomness = randomness;
+        this.stage = stage;
+        this.randomness = stage.randomness().fork();
+    }
+
+    void think() {
+        stage.think(randomness.between(THINKING_MIN, THINKING_MAX));
     }
 
     Reply<TxnResponse> step() {
-        Await.pause(randomness.between(THINKING_MIN, THINKING_MAX));
         StoreClient node = randomness.pick(nodes);
         node.retryNow();
         return node.transact(change(), TIMEOUT);

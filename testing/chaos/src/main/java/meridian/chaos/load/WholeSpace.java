@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.chaos.base.Await;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.ReplicaStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SpacesGrpc;
@@ -19,6 +20,28 @@ public record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
     public void await() {
         try (StoreClient client = new StoreClient(endpoints.getFirst())) {
             Await.until("space " + wanted.getName() + " is as it was asked for", READY_MAX, () -> isWhole(client));
+        }
+    }
+
+    /** Deletes the spaces that workloads have created, whose replicas use CPU time even when idle. */
+    public static void deleteAll(Endpoint node) {
+        try (StoreClient client = new StoreClient(node)) {
+            Await.until("the workloads' spaces are deleted", READY_MAX, () -> deleteAll(client));
+        }
+    }
+
+    private static boolean deleteAll(StoreClient client) {
+        var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
+        try {
+            spaces.survey(SurveyRequest.getDefaultInstance()).getSpacesList().stream()
+                    .skip(1) // the default space
+                    .map(SpaceStatus::getName)
+                    .filter(name -> !name.startsWith("meridian-"))
+                    .forEach(name -> spaces.deleteSpace(
+                            DeleteSpaceRequest.newBuilder().setName(name).build()));
+            return true;
+        } catch (StatusRuntimeException _) {
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 package meridian.chaos.load;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** A workload: the clients of a round, and the checks of their history. */
@@ -11,6 +12,11 @@ public interface Workload extends AutoCloseable {
 
     /** Switches to fresh keys, so that one fault's unknown outcomes do not burden the search for the next. */
     default void refresh() {}
+
+    /** The time without faults that its checks need before each fault, and after the last one. */
+    default Duration quietTime() {
+        return Duration.ZERO;
+    }
 
     /** Returns when everything has enough replicas to survive the next fault. */
     default void awaitReplicas() {}

@@ -3,9 +3,12 @@ package meridian.chaos.load;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.chaos.base.Await;
 import meridian.testkit.SeededRandomness;
 
 /**
@@ -15,9 +18,15 @@ import meridian.testkit.SeededRandomness;
  * @param everything the key prefix of the whole round
  * @param name the workload's own prefix after that
  * @param timeline records every response
+ * @param slowdown multiplies the clients' think times
  */
 public record WorkloadContext(
-        List<Endpoint> endpoints, String everything, String name, Timeline timeline, SeededRandomness randomness) {
+        List<Endpoint> endpoints,
+        String everything,
+        String name,
+        Timeline timeline,
+        SeededRandomness randomness,
+        int slowdown) {
 
     public WorkloadContext {
         endpoints = List.copyOf(endpoints);
@@ -30,6 +39,25 @@ public record WorkloadContext(
 
     public Bytes own() {
         return Bytes.utf8(prefix());
+    }
+
+    /** For a part of the workload that runs on these endpoints. */
+    WorkloadContext part(String part, List<Endpoint> nodes) {
+        return new WorkloadContext(nodes, prefix(), part, timeline, randomness.fork(), slowdown);
+    }
+
+    /** The time between two requests of a client. */
+    public Duration thinkTime(Duration usual) {
+        return usual.multipliedBy(slowdown);
+    }
+
+    /** For probes, whose interval is also their resolution: it grows by only a quarter of the slowdown. */
+    public Duration probeInterval(Duration usual) {
+        return Collections.max(List.of(usual, thinkTime(usual).dividedBy(4)));
+    }
+
+    public void think(Duration usual) {
+        Await.pause(thinkTime(usual));
     }
 
     /** The address of this process that the nodes reach. */

@@ -28,7 +28,7 @@ public enum WorkloadKind {
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
-    CACHE("writers and readers of the cache (only if named, and where nodes share a machine)"),
+    CACHE("writers and readers of the cache (only if named)"),
     BULLMQ("BullMQ's producers and workers on a persistent cache (only if named; needs npm's bullmq in NODE_PATH)"),
     BULLMQ_EVERYSEC("the same with an fsync every second: a canary, which has to fail (only if named)"),
     CDN("readers and purgers of the gateways' HTTP caches (only if named)"),
@@ -37,8 +37,7 @@ public enum WorkloadKind {
     SQL("the transactions of txn in PostgreSQL, over JDBC (only if named)"),
     SQL_ASYNC("the same with asynchronous commits: a canary, which has to fail (only if named)"),
     ZOOKEEPER("the clients of kv on znodes, and a session that has to survive (only if named)"),
-    AUTOSCALE(
-            "processes and a webhook that follow a load (only if named, and where nodes share a machine; use six nodes)");
+    AUTOSCALE("processes and a webhook that follow a load (only if named; use six nodes)");
 
     private final String meaning;
 
@@ -81,12 +80,12 @@ public enum WorkloadKind {
         };
     }
 
-    /** As above, for settings that apply only if it is named. */
-    public String settingsIfNamed() {
+    /** As above, for settings that apply only if it is named. The nodes reach this process at the given address. */
+    public String settingsIfNamed(String harness) {
         if (this == BULLMQ || this == BULLMQ_EVERYSEC) {
             return BullMqWorkload.settings(this == BULLMQ ? "always" : "everysec");
         }
-        return this == AUTOSCALE ? AutoscaleWorkload.settings() : "";
+        return this == AUTOSCALE ? AutoscaleWorkload.settings(harness) : "";
     }
 
     public Workload.Factory maker() {

@@ -28,6 +28,11 @@ public final class ReportFolder {
         return Folders.create(histories());
     }
 
+    /** The folder for one round's histories, where those of all rounds are kept. */
+    public Path historiesOf(String round) {
+        return Folders.create(histories().resolve(round));
+    }
+
     private Path histories() {
         return folder.resolve("histories");
     }
@@ -41,6 +46,11 @@ public final class ReportFolder {
         Folders.append(folder.resolve("faults.txt"), incident + "\n");
     }
 
+    /** Records the result of a round. */
+    public void addVerdict(String verdict) {
+        Folders.append(folder.resolve("rounds.txt"), verdict + "\n");
+    }
+
     /** Saves a node's logs. */
     public void keepLogs(NodeId node, List<Path> logs) {
         Path target = Folders.create(nodes().resolve(node.name()));
@@ -52,7 +62,7 @@ public final class ReportFolder {
     }
 
     /** @param head the run's description, line by line */
-    public void finish(List<String> head, Summary summary, Timeline timeline) {
+    public void summarize(List<String> head, Summary summary, Timeline timeline) {
         String text = head.stream().map(it -> it + "\n").collect(Collectors.joining());
         Folders.write(folder.resolve("summary.txt"), text + summary.text());
         Folders.write(folder.resolve("timeline.svg"), Picture.draw(timeline));

@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,12 +70,9 @@ public final class AutoscaleWorkload implements Workload {
 
     public AutoscaleWorkload(WorkloadContext stage) {
         this.stage = stage;
-        if (!stage.endpoints().getFirst().address().isLoopback()) {
-            throw new ChaosFailure("The workload autoscale needs nodes that share a machine.");
-        }
+
         try {
-            server = HttpServer.create(
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), PORT), 0, "/", this::serve);
+            server = HttpServer.create(new InetSocketAddress(stage.ownAddress(), PORT), 0, "/", this::serve);
         } catch (IOException e) {
             throw new ChaosFailure("Failed to start the webhook's receiver: " + e.getMessage(), e);
         }
@@ -84,8 +80,8 @@ public final class AutoscaleWorkload implements Workload {
     }
 
     /** Only for runs with this workload: they let any client of a node run commands. */
-    public static String settings() {
-        return "autoscale: {process: {enabled: true}, endpoints: {chaos: {url: 'http://127.0.0.1:" + PORT
+    public static String settings(String harness) {
+        return "autoscale: {process: {enabled: true}, endpoints: {chaos: {url: 'http://" + harness + ":" + PORT
                 + "/'}}}\ncluster: {dead-after: 3s}\n";
     }
 
@@ -190,8 +186,8 @@ public final class AutoscaleWorkload implements Workload {
 
     /** Lets the size be checked against both limits between two faults. */
     @Override
-    public void awaitReplicas() {
-        Await.pause(Duration.ofSeconds(PHASE_SECONDS + 1));
+    public Duration quietTime() {
+        return Duration.ofSeconds(PHASE_SECONDS + 1);
     }
 
     @Override

@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
-import javax.net.SocketFactory;
 import meridian.cache.cli.RespClient;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
@@ -25,7 +24,6 @@ import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
-import meridian.server.TlsFiles;
 
 /** Runs {@code bullmq.cjs} against a persistent cache. Every acknowledged job has to be completed in the end. */
 public final class BullMqWorkload implements Workload {
@@ -58,6 +56,7 @@ public final class BullMqWorkload implements Workload {
                     "--eval",
                     new String(script.readAllBytes(), StandardCharsets.UTF_8),
                     stage.prefix(),
+                    Integer.toString(stage.slowdown()),
                     stage.endpoints()
                             .getFirst()
                             .certificates()
@@ -93,14 +92,9 @@ public final class BullMqWorkload implements Workload {
     }
 
     private static void awaitReply(Endpoint node, String regex, String... command) {
-        SocketFactory sockets = node.certificates()
-                .<SocketFactory>map(folder -> TlsFiles.clientSockets(
-                        node.authority().orElseThrow(),
-                        folder.resolve("client-root.crt"),
-                        folder.resolve("client-root.key")))
-                .orElseGet(SocketFactory::getDefault);
+
         Await.until(command[0] + " succeeds through " + node.node(), WAIT_MAX, () -> {
-            try (RespClient cache = new RespClient(sockets, node.port("cache"))) {
+            try (RespClient cache = CacheWorkload.connect(node)) {
                 return cache.request(command).toString().matches(regex);
             } catch (UncheckedIOException _) {
                 return false;

@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import javax.net.SocketFactory;
 import meridian.base.Bytes;
 import meridian.cache.cli.RespClient;
 import meridian.chaos.base.Await;
@@ -37,6 +38,7 @@ import meridian.testkit.SeededRandomness;
  * unwritten value; in the end all nodes agree. Its durable keys must be linearizable.
  */
 public final class CacheWorkload implements Workload {
+    private static final String DISK_FULL = "-MISCONF";
     private static final int CLIENTS = 4;
     private static final int KEYS = 8;
     private static final int HITS_MIN = 400;
@@ -66,6 +68,11 @@ public final class CacheWorkload implements Workload {
         return stage.name();
     }
 
+    static RespClient connect(Endpoint node) {
+        return new RespClient(
+                node.tls().map(SocketFactory.class::cast).orElseGet(SocketFactory::getDefault), node.port("cache"));
+    }
+
     private String key(int number) {
         return stage.prefix() + number;
     }
@@ -85,8 +92,8 @@ public final class CacheWorkload implements Workload {
         long counted = 0;
         for (int node = client; over.getCount() > 0; node++) {
             Endpoint endpoint = stage.endpoints().get(node % stage.endpoints().size());
-            try (RespClient cache = new RespClient(endpoint.port("cache").port())) {
-                while (!over.await(BETWEEN.toNanos(), TimeUnit.NANOSECONDS)) {
+            try (RespClient cache = connect(endpoint)) {
+                while (!over.await(stage.thinkTime(BETWEEN).toNanos(), TimeUnit.NANOSECONDS)) {
                     String key = key(randomness.nextInt(KEYS));
                     if (randomness.nextInt(8) == 0) {
                         requestDurable(cache, client, "durable/" + key, client + "-" + count++, randomness);
@@ -103,7 +110,7 @@ public final class CacheWorkload implements Workload {
                 }
             } catch (UncheckedIOException _) {
                 broken.incrementAndGet();
-                Await.pause(BETWEEN);
+                stage.think(BETWEEN);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 return;
@@ -112,9 +119,12 @@ public final class CacheWorkload implements Workload {
     }
 
     private long increment(RespClient cache, int client, long before) {
-        long after = Long.parseLong(cache.request("incr", stage.prefix() + "counter-" + client)
-                .toString()
-                .substring(1));
+        String reply =
+                cache.request("incr", stage.prefix() + "counter-" + client).toString();
+        if (reply.startsWith(DISK_FULL)) {
+            return before;
+        }
+        long after = Long.parseLong(reply.substring(1));
         if (after <= before) {
             losses.add(stage.timeline().now() + " client " + client + " lost " + (before - after + 1) + " of " + before
                     + " acknowledged increments");
@@ -133,7 +143,7 @@ public final class CacheWorkload implements Workload {
                     case Input.Delete _ -> cache.request("del", key);
                     default -> cache.request("setnx", key, value);
                 });
-        if (reply.startsWith("-TRYAGAIN")) {
+        if (reply.startsWith("-TRYAGAIN") || reply.startsWith(DISK_FULL)) {
             call.neverHappened();
         } else if (reply.startsWith(":")) {
             call.responded(new Output.Changed(reply.equals(":1")));
@@ -199,7 +209,7 @@ public final class CacheWorkload implements Workload {
     private boolean isSame() {
         Set<Object> shown = new HashSet<>();
         for (Endpoint endpoint : stage.endpoints()) {
-            try (RespClient cache = new RespClient(endpoint.port("cache").port())) {
+            try (RespClient cache = connect(endpoint)) {
                 List<Object> all = new ArrayList<>();
                 for (int i = 0; i < KEYS; i++) {
                     all.add(cache.request("get", key(i)));

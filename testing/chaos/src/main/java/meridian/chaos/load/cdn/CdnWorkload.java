@@ -160,7 +160,7 @@ public final class CdnWorkload implements Workload {
     }
 
     private void change(String object, SeededRandomness randomness) {
-        Await.pause(Duration.ofMillis(randomness.nextInt(BETWEEN_PURGES_MILLIS_MAX)));
+        stage.think(Duration.ofMillis(randomness.nextInt(BETWEEN_PURGES_MILLIS_MAX)));
         long version = versions(object).current.incrementAndGet();
         if (object.equals(CdnChecker.CANARY)) {
             versions(object).purged.set(version);
@@ -180,7 +180,7 @@ public final class CdnWorkload implements Workload {
     }
 
     private void read(Endpoint node, String object) {
-        Await.pause(BETWEEN_READS);
+        stage.think(BETWEEN_READS);
         long purged = versions(object).purged.get();
         send(node, "/" + object + "/content", HttpRequest.newBuilder())
                 .ifPresent(response -> reads.add(new CdnChecker.Read(
@@ -199,13 +199,19 @@ public final class CdnWorkload implements Workload {
                 : -1;
     }
 
+    /** Each round has its own, since the caches still hold the higher versions of the previous one. */
+    private String host() {
+        return stage.everything().replace("/", "");
+    }
+
     /** Empty unless the status is 200. */
     private Optional<HttpResponse<String>> send(Endpoint node, String path, HttpRequest.Builder request) {
         try {
             // The gateway is addressed as a proxy, so that all nodes get the same host.
             HttpResponse<String> response = clientOf(node)
                     .sendAsync(
-                            request.uri(URI.create("http://site" + path)).build(), HttpResponse.BodyHandlers.ofString())
+                            request.uri(URI.create("http://" + host() + path)).build(),
+                            HttpResponse.BodyHandlers.ofString())
                     .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .join();
             if (response.statusCode() == HttpURLConnection.HTTP_OK) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
@@ -63,6 +64,7 @@ public final class KafkaWorkload implements Workload {
     private static final int PARTITIONS = 3;
     private static final int SENT_MIN = 1000;
     private static final Duration BETWEEN = Duration.ofMillis(2);
+    private static final Duration BATCH_TIME = Duration.ofMillis(50);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
     private static final Duration READY_MAX = Duration.ofMinutes(3);
@@ -139,6 +141,8 @@ public final class KafkaWorkload implements Workload {
                 }
                 return true;
             } catch (KafkaException | TimeoutException _) {
+                // Each attempt opens new connections, which takes CPU time from the broker that is starting.
+                stage.think(BATCH_TIME);
                 return false;
             }
         });
@@ -194,16 +198,24 @@ public final class KafkaWorkload implements Workload {
         return settings;
     }
 
+    /** Zero at the usual rate. Without it a lower rate would make requests and transactions smaller, but not fewer. */
+    private Duration batchTime() {
+        return stage.thinkTime(BATCH_TIME).minus(BATCH_TIME);
+    }
+
     /** Each message has its number as its value. */
     private void produce(String name) {
         Map<String, Object> settings = settings();
         settings.put("delivery.timeout.ms", Long.toString(READY_MAX.toMillis()));
+        if (batchTime().isPositive()) {
+            settings.put("linger.ms", Long.toString(batchTime().toMillis()));
+        }
         if (!name.equals(DEFAULT_PRODUCER)) {
             settings.put("max.in.flight.requests.per.connection", "1");
         }
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
-            for (long i = 0; !over.await(BETWEEN.toNanos(), TimeUnit.NANOSECONDS); i++) {
+            for (long i = 0; !over.await(stage.thinkTime(BETWEEN).toNanos(), TimeUnit.NANOSECONDS); i++) {
                 long number = i;
                 int partition = (int) (i % PARTITIONS);
                 producer.send(
@@ -238,6 +250,7 @@ public final class KafkaWorkload implements Workload {
                     ConsumerRecords<String, String> records = consumer.poll(POLL);
                     if (!records.isEmpty()) {
                         passOn(records, consumer, producer);
+                        LockSupport.parkNanos(batchTime().toNanos());
                     }
                     done = complete.getCount() == 0
                             && records.isEmpty()

@@ -21,7 +21,6 @@ import meridian.chaos.load.WorkloadContext;
 import meridian.messaging.command.NatsClient;
 import meridian.messaging.route.Message;
 import meridian.messaging.route.Subject;
-import meridian.server.TlsFiles;
 
 /** On each node a publisher, a subscriber and a member of a queue group. They reconnect to the same node. */
 public final class MessagingWorkload implements Workload {
@@ -54,18 +53,15 @@ public final class MessagingWorkload implements Workload {
     @Override
     public void start() {
         for (Endpoint node : stage.endpoints()) {
-            keepConnected(node, this::publish);
+
             List.of("", "workers")
                     .forEach(queue -> keepConnected(node, connection -> receive(connection, node, queue)));
         }
+        stage.endpoints().forEach(node -> keepConnected(node, this::publish));
     }
 
     private void keepConnected(Endpoint node, Client client) {
-        var tls = node.certificates()
-                .map(folder -> TlsFiles.clientSockets(
-                        node.authority().orElseThrow(),
-                        folder.resolve("client-root.crt"),
-                        folder.resolve("client-root.key")));
+        var tls = node.tls();
         threads.add(Thread.ofVirtual().start(() -> {
             while (!over) {
                 try (NatsClient connection = NatsClient.connect(node.port("messaging"), tls, "", "")) {
@@ -87,7 +83,7 @@ public final class MessagingWorkload implements Workload {
             connection.publish(Message.of(SUBJECT, Bytes.utf8(publisher + " " + number + " " + now)));
             if (number % BURST == 0) {
                 connection.flush();
-                LockSupport.parkNanos(INTERVAL.toNanos());
+                LockSupport.parkNanos(stage.thinkTime(INTERVAL).toNanos());
             }
         }
     }
@@ -107,13 +103,13 @@ public final class MessagingWorkload implements Workload {
 
     /** Leaves a time between two faults in which nothing may be lost. */
     @Override
-    public void awaitReplicas() {
-        Await.pause(MessagingChecker.RECOVERY.plus(MessagingChecker.TRANSIT).plusSeconds(1));
+    public Duration quietTime() {
+        return MessagingChecker.RECOVERY.plus(MessagingChecker.TRANSIT).plusSeconds(1);
     }
 
     @Override
     public void stop() {
-        awaitReplicas();
+
         recording = false;
         Await.pause(MessagingChecker.TRANSIT);
         close();

@@ -34,7 +34,6 @@ import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
 import meridian.command.HttpJson;
 import meridian.command.Json;
-import meridian.server.TlsFiles;
 import meridian.testkit.FreePorts;
 import meridian.testkit.SeededRandomness;
 import org.xbill.DNS.DClass;
@@ -77,13 +76,7 @@ public final class RegistryWorkload implements Workload {
     public RegistryWorkload(WorkloadContext stage) {
         this.stage = stage;
         this.service = stage.everything().replace("/", "");
-        this.tls = stage.endpoints()
-                .getFirst()
-                .certificates()
-                .map(folder -> TlsFiles.clientSockets(
-                        folder.resolve("nodes-authority.crt"),
-                        folder.resolve("client-root.crt"),
-                        folder.resolve("client-root.key")));
+        this.tls = stage.endpoints().getFirst().tls();
     }
 
     @Override
@@ -104,19 +97,19 @@ public final class RegistryWorkload implements Workload {
                     READY_MAX,
                     () -> attempt(() -> http(node, "catalog/services?consistent", "")));
             SeededRandomness randomness = stage.randomness().fork();
-            repeat(BETWEEN_LOOKUPS, () -> lookUpByHttp(node));
-            repeat(BETWEEN_LOOKUPS, () -> lookUpByDns(node));
+            repeat(stage.thinkTime(BETWEEN_LOOKUPS), () -> lookUpByHttp(node));
+            repeat(stage.thinkTime(BETWEEN_LOOKUPS), () -> lookUpByDns(node));
             repeat(RegistryChecker.INTERVAL, () -> askForVerdicts(node));
             repeat(
-                    RegistryChecker.INTERVAL,
+                    stage.probeInterval(RegistryChecker.INTERVAL),
                     () -> runBriefly(node, randomness.between(RegistryChecker.INTERVAL, TIMEOUT)));
         }
     }
 
     /** Leaves time between two faults, in which the detection must meet its bound. */
     @Override
-    public void awaitReplicas() {
-        Await.pause(RegistryChecker.RECOVERY.plus(WITHOUT_FAULT));
+    public Duration quietTime() {
+        return RegistryChecker.RECOVERY.plus(WITHOUT_FAULT);
     }
 
     private void repeat(Duration pause, Step step) {
@@ -237,7 +230,7 @@ public final class RegistryWorkload implements Workload {
 
     @Override
     public void stop() {
-        awaitReplicas();
+
         isOver = true;
         Await.end(threads);
     }

@@ -4,7 +4,7 @@ const {readFileSync} = require('node:fs');
 const {setTimeout: sleep} = require('node:timers/promises');
 const {Queue, Worker} = require('bullmq');
 
-const [prefix, certificates, ...addresses] = process.argv.slice(1);
+const [prefix, slowdown, certificates, ...addresses] = process.argv.slice(1);
 const pem = name => readFileSync(`${certificates}/${name}`);
 const tls = certificates ? {ca: pem('nodes-authority.crt'), cert: pem('client-root.crt'), key: pem('client-root.key')} : undefined;
 const logged = emitter => emitter.on('error', error => console.log('error', error.message));
@@ -16,7 +16,7 @@ async function produce(queue) {
   while (adding) {
     const jobId = `job-${jobs++}`;
     await queue.add('job', {}, {jobId}).then(() => console.log('added', jobId), error => console.log('unknown', jobId, error.message));
-    await sleep(50);
+    await sleep(50 * slowdown);
   }
 }
 
@@ -24,7 +24,7 @@ async function run(name) {
   const nodes = addresses.map(address => {
     const [host, port] = address.split(':');
     // A machine without power does not close its connections.
-    return {prefix, connection: {host, port, tls, retryStrategy: () => 200, maxRetriesPerRequest: null, socketTimeout: 20_000}};
+    return {prefix, connection: {host, port, tls, retryStrategy: () => Math.max(200, 50 * slowdown), maxRetriesPerRequest: null, socketTimeout: 20_000}};
   });
   const queues = nodes.map(node => logged(new Queue(name, node)));
   nodes.forEach(node => logged(new Worker(name, async () => {}, {
