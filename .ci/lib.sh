@@ -31,6 +31,14 @@ install_databases() {
   PATH=$PATH:$folder/usr/sbin:$folder/usr/bin
 }
 
+# install_shop: what examples/shop needs. Nothing is left to do after `isolate`, which has no network.
+install_shop() {
+  [ $$ != 1 ] || return 0
+  install_databases
+  (cd examples/shop && npm ci --loglevel=error)
+  ./meridian build --workers
+}
+
 # refused PATTERN COMMAND…: the command must fail, and print the pattern.
 refused() {
   if "${@:2}" >"$SCRATCH/refused.txt" 2>&1; then echo "Expected a failure: ${*:2}"; exit 1; fi

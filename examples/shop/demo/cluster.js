@@ -1,0 +1,61 @@
+// Three simulated regions on this machine, with the shop.
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+
+/** Nodes on one machine are ten ports apart. */
+export const REGIONS = { eu: "http://127.0.0.1:8080", us: "http://127.0.0.1:8090", ap: "http://127.0.0.1:8100" };
+const ROUND_TRIPS = { "eu-us": 80, "us-ap": 150, "eu-ap": 220 };
+
+/** Not the usual one, so that a local cluster or PostgreSQL can keep running. */
+export const BASE_PORT = 7400;
+
+const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
+
+export const SHOP_FILE = path("../shop.yaml");
+
+export const roundTrip = (from, to) => ROUND_TRIPS[`${from}-${to}`] ?? ROUND_TRIPS[`${to}-${from}`] ?? 0;
+
+export async function run(program, args, env = process.env) {
+  return (await promisify(execFile)(program, args, { env, maxBuffer: 1 << 28, timeout: 300_000 })).stdout;
+}
+
+export class Cluster {
+  /** Leaves out the variables of `meridian env`, which are for another cluster. */
+  constructor(folder) {
+    const { HOME, JAVA_HOME, LANG, PATH } = process.env;
+    this.env = { HOME, JAVA_HOME, LANG, PATH: `${path("../bin")}:${PATH}`, MERIDIAN_DATA: folder };
+  }
+
+  meridian(...args) {
+    return run(process.env.MERIDIAN ?? path("../../../meridian"), args, this.env);
+  }
+
+  async start(...options) {
+    console.log("Starting a node in each of eu, us and ap.");
+    const roundTrips = Object.entries(ROUND_TRIPS).map((each) => each.join("="));
+    const topology = [`--regions=${Object.keys(REGIONS)}`, `--round-trips=${roundTrips}`, `--base-port=${BASE_PORT}`];
+    await this.meridian("up", ...topology, `--config=${path("nodes.yaml")}`, ...options);
+  }
+
+  async deploy(file = SHOP_FILE) {
+    console.log("Applying shop.yaml.");
+    process.stdout.write(await this.meridian("apply", file));
+    const variables = JSON.parse(await this.meridian("env", "--app", "shop", "--output", "json"));
+    process.stdout.write(await run("shop", ["setup"], { ...this.env, ...variables }));
+
+    const chart = (name, column) =>
+      this.meridian(
+        "query",
+        "saved",
+        "set",
+        name,
+        "--chart",
+        "bar",
+        `SELECT region, ${column} FROM 'keys://sales/region/'`,
+      );
+    await chart("orders", "orders");
+    await chart("revenue", "cents / 100 AS euros");
+    await this.meridian("query", "dashboard", "set", "sales", "orders", "revenue", "--refresh", "10s");
+  }
+}
