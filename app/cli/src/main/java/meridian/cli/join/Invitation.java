@@ -42,6 +42,7 @@ final class Invitation implements AutoCloseable {
     static final String CONFIGURATION = "configuration";
     static final String ERROR = "error";
     static final int CONNECTIONS_MAX = 32;
+    private static final int CONNECTIONS_PER_ADDRESS_MAX = 4;
     static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(30);
 
     private final String configuration;
@@ -100,7 +101,11 @@ final class Invitation implements AutoCloseable {
         try {
             while (true) {
                 Socket socket = listener.accept();
-                if (connections.size() < CONNECTIONS_MAX) {
+                long ofAddress = connections.stream()
+                        .map(Socket::getInetAddress)
+                        .filter(socket.getInetAddress()::equals)
+                        .count();
+                if (connections.size() < CONNECTIONS_MAX && ofAddress < CONNECTIONS_PER_ADDRESS_MAX) {
                     connections.add(socket);
                     Thread.startVirtualThread(() -> handle(socket));
                 } else {

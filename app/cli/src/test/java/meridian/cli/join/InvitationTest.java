@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.function.IntFunction;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.cli.certificate.Authority;
@@ -103,14 +104,29 @@ class InvitationTest {
 
     @Test
     void connections_beyond_the_limit_are_closed() throws IOException {
+        whileIdleConnectionsAreOpen(
+                index -> "127.0.1." + (index + 1),
+                () -> assertThatThrownBy(client::configuration).hasMessageContaining("Cannot join through"));
+    }
+
+    @Test
+    void one_address_cannot_take_all_connections() throws IOException {
+        whileIdleConnectionsAreOpen(
+                _ -> "127.0.1.1", () -> assertThat(client.configuration()).isEqualTo("settings"));
+    }
+
+    private void whileIdleConnectionsAreOpen(IntFunction<String> source, Runnable check) throws IOException {
         var _ = serve();
         List<Socket> idle = new ArrayList<>();
         try {
             while (idle.size() < Invitation.CONNECTIONS_MAX) {
                 idle.add(new Socket(
-                        InetAddress.getLoopbackAddress(), token.address().port()));
+                        InetAddress.getLoopbackAddress(),
+                        token.address().port(),
+                        InetAddress.ofLiteral(source.apply(idle.size())),
+                        0));
             }
-            assertThatThrownBy(client::configuration).hasMessageContaining("Cannot join through");
+            check.run();
         } finally {
             for (Socket socket : idle) {
                 socket.close();
