@@ -23,19 +23,18 @@ final class Permissions {
 
     static Optional<String> ownerDenial(NodeContext node, ScaleState.Entry entry) {
         String owner = entry.definition().owner();
-        return denial(node.access().authorizer(UserApi.callerOf(owner)), owner, entry.target())
+        return denial(node.access().authorizer(UserApi.callerOf(owner)), entry.target())
                 .map(missing -> "its owner is " + owner + ". " + missing
                         + " Another user can take it over with `meridian scale apply`.");
     }
 
-    static Optional<String> denial(Authorizer user, String name, Target target) {
-        boolean usesOtherAccount = target.workload() instanceof ProcessSpec process
-                && process.account() != null
-                && !name.equals(process.account());
+    /** Even the user's own account needs root, or a token that expires would yield one that does not. */
+    static Optional<String> denial(Authorizer user, Target target) {
+        boolean hasAccount = target.workload() instanceof ProcessSpec process && process.account() != null;
         return UserApi.denial(user, of(target))
                 .or(() -> user.admin()
-                        .filter(_ -> usesOtherAccount)
-                        .map(_ -> "Permission denied: another user's account requires the root role."));
+                        .filter(_ -> hasAccount)
+                        .map(_ -> "Permission denied: process.account requires the root role."));
     }
 
     static List<Permission> of(Target target) {

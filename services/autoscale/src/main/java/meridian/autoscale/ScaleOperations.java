@@ -104,7 +104,7 @@ final class ScaleOperations {
                         .filter(_ -> !request.user().hasAny(Permissions.SCALE)));
         Target target = Target.parse(text);
         String name = target.name();
-        request.require(name, Permissions.denial(request.user(), request.owner(), target));
+        request.require(name, Permissions.denial(request.user(), target));
         Optional<ScaleState.Entry> old = state.find(name);
         List<String> regions = target.regions().isEmpty()
                 ? old.map(ScaleState.Entry::regions)

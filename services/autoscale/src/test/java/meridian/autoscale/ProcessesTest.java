@@ -125,11 +125,11 @@ class ProcessesTest {
     }
 
     @Test
-    void an_instance_with_an_account_gets_addresses_and_a_token_that_is_revoked_when_it_stops() {
+    void an_instance_with_an_account_has_a_token_from_when_access_control_is_on_until_it_stops() {
+        scale.apply("max: 1", shell("env; exec sleep 600", "health: none, account: anna"));
+        commands.until("scale logs shop", "REDIS_URL=redis://127");
         commands.enableAccessControl("admin shop --on scale");
         try {
-            commands.done("scale apply --user anna "
-                    + scale.file("max: 1", shell("env; exec sleep 600", "health: none, account: anna")));
             commands.until(
                     "scale logs shop --user anna",
                     "REDIS_URL=redis://anna:meridian_\\S+:" + scale.cluster.port(0, "cache"));
@@ -143,8 +143,8 @@ class ProcessesTest {
     }
 
     @Test
-    void only_root_gives_instances_the_account_of_another_user() {
-        Path file = scale.file("max: 1", shell("exec sleep 600", "health: none, account: root"));
+    void only_root_gives_instances_an_account() {
+        Path file = scale.file("max: 1", shell("exec sleep 600", "health: none, account: anna"));
         commands.enableAccessControl("admin shop --on scale");
         try {
             assertThat(commands.fails("scale apply --user anna " + file)).contains("requires the root role");

@@ -55,6 +55,14 @@ final class ClientVariables {
         return variables;
     }
 
+    /** False once their token is revoked, or access control is switched on or off. */
+    boolean areValid(Map<String, String> variables) {
+        String token = variables.get(PasswordSource.TOKEN);
+        return token == null
+                ? !node.access().state().enabled()
+                : node.access().userOf(token).isPresent();
+    }
+
     /** The node's certificate names its host, but need not name the loopback address. */
     private Address reachable(Address address) {
         return address.isWildcard() ? new Address(node.use(NodeLocality.class).host(), address.port()) : address;

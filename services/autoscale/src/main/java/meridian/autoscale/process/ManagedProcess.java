@@ -52,6 +52,7 @@ final class ManagedProcess implements Supervisor.Program {
     private final AtomicInteger recentFailures = new AtomicInteger();
     private volatile Phase phase = Phase.STARTING;
     private volatile int port;
+    private volatile Optional<Map<String, String>> clientVariables = Optional.empty();
     private volatile String error = "";
     private volatile Optional<Run> run = Optional.empty();
 
@@ -78,8 +79,8 @@ final class ManagedProcess implements Supervisor.Program {
         port = agent.assignPort(id);
         enter(Phase.STARTING);
         Site site = agent.node.cluster().self();
-        Map<String, String> variables =
-                new HashMap<>(account().map(agent.clientVariables::of).orElse(Map.of()));
+        clientVariables = account().map(agent.clientVariables::of);
+        Map<String, String> variables = new HashMap<>(clientVariables.orElse(Map.of()));
         variables.put("PORT", Integer.toString(port));
         variables.put("HOST", agent.address(port).host());
         variables.put("INSTANCE", id);
@@ -243,6 +244,8 @@ final class ManagedProcess implements Supervisor.Program {
 
         @Override
         public boolean poll() {
+            Refusal.unless(
+                    clientVariables.map(agent.clientVariables::areValid).orElse(true), "it needs new credentials");
             Optional<String> failure = check();
             failed = failure.isPresent() ? failed + 1 : 0;
             if (failed == RESTART_CHECKS) {
