@@ -400,7 +400,7 @@ public abstract class SpaceCommand extends RemoteCommand {
         protected void run(ClusterConnection cluster) {
             SurveyResponse survey = awaitRegions(cluster);
             List<List<String>> rows = new ArrayList<>();
-            rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "WOULD STOP WITHOUT IT"));
+            rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "SPACES THAT WOULD STOP"));
             survey.getRegionsList().forEach(region -> rows.add(row(region, survey)));
             ImpactReport impact = ImpactReport.fetch(
                     cluster,

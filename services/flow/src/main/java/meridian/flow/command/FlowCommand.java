@@ -1,5 +1,6 @@
 package meridian.flow.command;
 
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import meridian.command.ApiCall;
@@ -36,10 +37,22 @@ abstract class FlowCommand extends RemoteCommand {
         @Option(names = "--detach", description = "Do not wait until the change has taken effect.")
         private boolean detach;
 
+        /** The error of this read must not suggest that the change has failed. */
+        private static FlowApi.Status statusAfterChange(ClusterConnection cluster, String name) {
+            try {
+                return send(cluster, FlowApi.STATUS, name);
+            } catch (Failure | StatusRuntimeException e) {
+                throw new Failure(
+                        "Changed pipeline \"" + name + "\", but failed to read its status: run ./meridian flow status "
+                                + name,
+                        e);
+            }
+        }
+
         /** Waits until the pipeline runs, has ended or fails. */
         void forPipeline(ClusterConnection cluster, String name, Screen screen) {
             for (int pendingPolls = 0; !detach; LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
-                FlowApi.Status status = send(cluster, FlowApi.STATUS, name);
+                FlowApi.Status status = statusAfterChange(cluster, name);
                 boolean waits =
                         switch (status.state()) {
                             case PENDING -> ++pendingPolls < PENDING_MAX.dividedBy(POLL_INTERVAL);
