@@ -24,6 +24,7 @@ pipelines:
       orders:
         topic: orders
         columns: {id: string, customer: string, region: string, cents: bigint}
+        require: [customer IS NOT NULL, region IS NOT NULL, cents > 0]
     steps:
       by_region: SELECT region, COUNT(*) AS orders, SUM(cents) AS cents FROM orders GROUP BY region
       by_customer: SELECT customer, COUNT(*) AS orders, SUM(cents) AS cents FROM orders GROUP BY customer
