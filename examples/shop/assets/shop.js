@@ -37,7 +37,7 @@ async function placeOrder() {
 
 form.onchange = ({ target }) => {
   delete localStorage.order;
-const quantity = Number(target.value);
+  const quantity = Number(target.value);
   enqueue(() => request("PUT", `${customer}/cart/${target.name}`, { quantity }));
 };
 form.onsubmit = (event) => {

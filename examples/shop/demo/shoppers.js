@@ -14,7 +14,6 @@ const ATTEMPTS_MAX = 6;
 const ACTIVE_MAX = 45;
 
 const agent = new http.Agent({ keepAlive: true });
-const emptyCart = () => `/api/customers/${randomUUID()}/cart`;
 
 /**
  * Emits "request" with {from, to, kind, millis, ok, cached} for each attempt, where millis includes the earlier attempts,
@@ -69,7 +68,7 @@ export class Shoppers extends EventEmitter {
 
   async #browse(from) {
     await this.#request(from, "page", "/");
-    await this.#request(from, "visit", emptyCart());
+    await this.#request(from, "visit", `/api/customers/${randomUUID()}/cart`);
   }
 
   async #arrive(shopper) {
@@ -95,8 +94,11 @@ export class Shoppers extends EventEmitter {
     return null;
   }
 
+  /** An instance of the region itself must respond: on one machine, a gateway that is cut off still reaches the others. */
   async #checkHealth(region) {
-    if (this.#unhealthy.has(region) && (await send(REGIONS[region] + emptyCart())).ok) this.#unhealthy.delete(region);
+    if (!this.#unhealthy.has(region)) return;
+    const { content } = await send(`${REGIONS[region]}/api/health`);
+    if (content === region) this.#unhealthy.delete(region);
   }
 }
 

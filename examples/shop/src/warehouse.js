@@ -23,10 +23,10 @@ function invoiceOf({ id, lines, shipping, cents }) {
     `Shipping from ${shipping.from}: ${euros(shipping.cents)}`,
     `Total: ${euros(cents)}\n`,
   ].join("\n");
-  }
+}
 
 async function writeInvoice(id, text) {
-await files.putObject({ Bucket: "invoices", Key: `${id}.txt`, Body: text, IfNoneMatch: "*" }).catch((error) => {
+  await files.putObject({ Bucket: "invoices", Key: `${id}.txt`, Body: text, IfNoneMatch: "*" }).catch((error) => {
     if (error.name !== "PreconditionFailed") throw error;
   });
 }

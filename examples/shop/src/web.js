@@ -50,6 +50,12 @@ app.get("/api/invoices/:order", async ({ params }, response) => {
   response.type("text").send(await Body.transformToString());
 });
 
+// Reading a cart needs a majority of the regions.
+app.get("/api/health", async (request, response) => {
+  await getCart("health");
+  response.type("text").send(process.env.REGION);
+});
+
 app.get("/api/region", async (request, response) => {
   const healthy = await consul.health.service({ service: "web", passing: true });
   response.json({ region: process.env.REGION, instances: healthy.length });
