@@ -19,7 +19,6 @@ import meridian.cluster.Jobs;
 import meridian.cluster.SystemState;
 import meridian.net.Transport;
 import meridian.net.TransportSecurity;
-import meridian.raft.RaftConfig;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Metrics;
@@ -139,11 +138,6 @@ public final class NodeContext {
                     "The job " + error.getKey() + " of " + component + " fails on " + links.self(), error.getValue()));
         }
         return status;
-    }
-
-    /** What this node adds to a port that all nodes listen on. It is 0 unless several nodes share its host. */
-    public int portOffset() {
-        return use(RaftConfig.class).portOffset(store().group().members());
     }
 
     /** The name of the node's cluster. */

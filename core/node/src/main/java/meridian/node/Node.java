@@ -43,6 +43,7 @@ import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
 import meridian.component.PendingRestore;
+import meridian.component.PortOffset;
 import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
@@ -179,6 +180,10 @@ public final class Node implements AutoCloseable {
         context.offer(GroupControl.class, store.control());
         store.control().onRoleChange(context.use(JobScheduler.class)::roleChanged);
         context.offer(RaftConfig.class, raftConfig(folder));
+        context.offer(
+                PortOffset.class,
+                () -> context.use(RaftConfig.class)
+                        .portOffset(context.store().group().members()));
         context.offer(StoreConfig.class, config.store().limits());
         context.offer(AccessConfig.class, config.access());
         context.offer(Store.class, store);

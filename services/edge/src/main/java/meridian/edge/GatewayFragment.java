@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import meridian.component.NodeContext;
+import meridian.component.PortOffset;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
@@ -33,7 +34,7 @@ record GatewayFragment(
                 .map(text -> ConfigFile.read(text, folder, GatewayFragment::read))
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = ConfigFile.read(base, folder, GatewayConfig::read);
-        return own.with(all.withPortOffset(node.portOffset())
+        return own.with(all.withPortOffset(node.use(PortOffset.class).get())
                 .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
     }
 
