@@ -1,10 +1,8 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import meridian.base.Bytes;
-import meridian.base.Machine;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.load.Reply;
@@ -29,22 +27,18 @@ public final class Outage {
                 .map(node -> new StoreClient(node.place().endpoint()))
                 .toList();
         List<String> ids = nodes.stream().map(node -> node.id().name()).toList();
-        long begin = Machine.ticker().nanos();
         try {
             return Await.until(
                     "a write succeeds on one of " + ids,
                     WRITABLE_MAX,
-                    () -> clients.stream()
-                            .anyMatch(client -> write(client, Machine.ticker().since(begin))));
+                    () -> clients.stream().anyMatch(Outage::write));
         } finally {
             clients.forEach(StoreClient::close);
         }
     }
 
-    /** The timeout grows with the outage, or a cluster that is only slow would seem to accept no write. */
-    private static boolean write(StoreClient client, Duration outage) {
-        Duration timeout = Collections.max(List.of(TIMEOUT, outage.dividedBy(10)));
+    private static boolean write(StoreClient client) {
         client.retryNow();
-        return client.request(new Input.Put(PROBE, PROBE), timeout) instanceof Reply.Responded<Output>;
+        return client.request(new Input.Put(PROBE, PROBE), TIMEOUT) instanceof Reply.Responded<Output>;
     }
 }
