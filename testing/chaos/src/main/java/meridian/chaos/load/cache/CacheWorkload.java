@@ -23,6 +23,7 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
+import meridian.chaos.load.Timeline.FaultPeriod;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
@@ -39,6 +40,8 @@ import meridian.testkit.SeededRandomness;
  */
 public final class CacheWorkload implements Workload {
     private static final String DISK_FULL = "-MISCONF";
+    private static final Set<String> DISK_FAULTS = Set.of("diskfull", "eio", "powerloss-one", "powerloss-all");
+    private static final Duration DISK_ALARM_MAX = Duration.ofSeconds(10);
     private static final int CLIENTS = 4;
     private static final int KEYS = 8;
     private static final int HITS_MIN = 400;
@@ -55,6 +58,7 @@ public final class CacheWorkload implements Workload {
     /** Cases in which a client's own counter went back, and by how much. */
     private final Queue<String> losses = new ConcurrentLinkedQueue<>();
 
+    private final Queue<Duration> diskRefusals = new ConcurrentLinkedQueue<>();
     private final AtomicLong broken = new AtomicLong();
     private final CountDownLatch over = new CountDownLatch(1);
     private final List<Thread> threads = new ArrayList<>();
@@ -118,10 +122,15 @@ public final class CacheWorkload implements Workload {
         }
     }
 
+    /** Returns whether the reply reports a full disk. */
+    private boolean noteDiskRefusal(String reply) {
+        return reply.startsWith(DISK_FULL) && diskRefusals.add(stage.timeline().now());
+    }
+
     private long increment(RespClient cache, int client, long before) {
         String reply =
                 cache.request("incr", stage.prefix() + "counter-" + client).toString();
-        if (reply.startsWith(DISK_FULL)) {
+        if (noteDiskRefusal(reply)) {
             return before;
         }
         long after = Long.parseLong(reply.substring(1));
@@ -143,7 +152,7 @@ public final class CacheWorkload implements Workload {
                     case Input.Delete _ -> cache.request("del", key);
                     default -> cache.request("setnx", key, value);
                 });
-        if (reply.startsWith("-TRYAGAIN") || reply.startsWith(DISK_FULL)) {
+        if (reply.startsWith("-TRYAGAIN") || noteDiskRefusal(reply)) {
             call.neverHappened();
         } else if (reply.startsWith(":")) {
             call.responded(new Output.Changed(reply.equals(":1")));
@@ -170,6 +179,7 @@ public final class CacheWorkload implements Workload {
         return List.of(
                 checkReads(read, written),
                 checkDurable(durable),
+                checkDiskRefusals(diskRefusals, stage.timeline().troubles()),
                 Finding.of("all nodes return the same values", () -> Await.until("they do", CALM_MAX, this::isSame)));
     }
 
@@ -194,6 +204,20 @@ public final class CacheWorkload implements Workload {
                     hits,
                     reads.size());
         });
+    }
+
+    static Finding checkDiskRefusals(Collection<Duration> times, List<FaultPeriod> faults) {
+        return Finding.of("a full disk is reported only during a disk fault", () -> {
+            for (Duration time : times) {
+                Finding.require(faults.stream().anyMatch(fault -> explains(fault, time)), "MISCONF at %s", time);
+            }
+        });
+    }
+
+    private static boolean explains(FaultPeriod fault, Duration refusal) {
+        return DISK_FAULTS.contains(fault.name())
+                && refusal.compareTo(fault.stretch().begin()) >= 0
+                && refusal.compareTo(fault.stretch().end().plus(DISK_ALARM_MAX)) <= 0;
     }
 
     static Finding checkDurable(History<Input, Output> history) {

@@ -2,16 +2,21 @@ package meridian.chaos.load.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import meridian.base.Bytes;
+import meridian.chaos.load.Timeline.FaultPeriod;
+import meridian.chaos.load.Timeline.Stretch;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CacheCheckerTest {
     private static final Set<String> WRITTEN = Set.of("a=1", "b=2");
@@ -20,6 +25,17 @@ class CacheCheckerTest {
         List<String> reads = new ArrayList<>(Collections.nCopies(500, usual));
         reads.add(last);
         return CacheWorkload.checkReads(reads, WRITTEN).problem();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"diskfull, 25, true", "diskfull, 19, false", "diskfull, 41, false", "loss, 25, false"})
+    void only_a_disk_fault_explains_a_full_disk(String fault, int second, boolean allowed) {
+        List<FaultPeriod> faults =
+                List.of(new FaultPeriod(fault, new Stretch(Duration.ofSeconds(20), Duration.ofSeconds(30))));
+
+        assertThat(CacheWorkload.checkDiskRefusals(List.of(Duration.ofSeconds(second)), faults)
+                        .isGood())
+                .isEqualTo(allowed);
     }
 
     @Test
