@@ -3,6 +3,7 @@ package meridian.raft;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,8 +28,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.AtomicMetadataFile;
+import org.apache.ratis.server.storage.ConfigurationFile;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -55,6 +58,7 @@ final class MachineAdapter extends BaseStateMachine {
     private final Durations applies = new Durations();
     private final Durations persists = new Durations();
     private volatile @Nullable Path received;
+    private volatile @Nullable ConfigurationFile configurationFile;
 
     MachineAdapter(
             StateMachine machine,
@@ -79,6 +83,7 @@ final class MachineAdapter extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         AtomicMetadataFile.install(storage, disk::replace);
+        configurationFile = new ConfigurationFile((RaftStorageImpl) storage, disk::replace);
         getLifeCycle().startAndTransition(() -> setLastAppliedTermIndex(termIndex(machine.applied())));
     }
 
@@ -185,6 +190,17 @@ final class MachineAdapter extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
+        try {
+            Objects.requireNonNull(configurationFile)
+                    .ensureStored(LogEntryProto.newBuilder()
+                            .setTerm(term)
+                            .setIndex(index)
+                            .setConfigurationEntry(configuration)
+                            .build());
+        } catch (RuntimeException e) {
+            events.failed("the group's members could not be stored", e);
+            throw e;
+        }
         events.membersChanged();
     }
 

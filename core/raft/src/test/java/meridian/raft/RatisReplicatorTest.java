@@ -196,6 +196,25 @@ class RatisReplicatorTest {
         }
     }
 
+    @Test
+    void a_node_that_cannot_store_its_members_fails() throws IOException {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node leader = cluster.leader();
+            cluster.write(leader, "first");
+            cluster.awaitSame();
+            Node follower = cluster.follower();
+            Path members =
+                    segment(cluster.folder(follower.member.node().name())).resolveSibling("raft-meta.conf");
+            Files.delete(members);
+            Files.createDirectories(members.resolve("obstacle"));
+
+            // A new leader's first entry has the members.
+            cluster.transfer(leader, cluster.thirdBeside(leader, follower));
+
+            Cluster.await("it fails", () -> cluster.failures.contains("the group's members could not be stored"));
+        }
+    }
+
     private static Path segment(Path data) throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith("log_"))
