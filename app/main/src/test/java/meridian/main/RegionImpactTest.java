@@ -43,9 +43,12 @@ class RegionImpactTest {
             assertThat(commands.done("doctor")).contains("if region us fails", "Would stop: service web.");
 
             commands.enableAccessControl("read photos/ --prefix --on files");
-            assertThat(commands.done("region list --user anna").replaceFirst("(?s).*IF IT FAILS", ""))
+            assertThat(commands.done("region list --user anna"))
                     .contains("bucket photos", "depends on another resource")
                     .doesNotContain("private", "web", "cache", "meridian-files");
+            assertThat(commands.done("space list --user anna"))
+                    .contains("default")
+                    .doesNotContain("meridian-files");
             commands.disableAccessControl();
 
             cluster.cut(0);

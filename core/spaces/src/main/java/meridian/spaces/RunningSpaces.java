@@ -374,8 +374,12 @@ final class RunningSpaces implements Spaces, RunningComponent {
     @Override
     public CompletableFuture<SurveyResponse> survey(Caller caller) {
         return survey().thenApply(survey -> {
-            SurveyResponse.Builder visible = survey.toBuilder();
-            if (new Authorizer(first.control().access(), caller).admin().isPresent()) {
+            SurveyResponse.Builder visible = survey.toBuilder().clearSpaces();
+            Authorizer user = new Authorizer(first.control().access(), caller);
+            survey.getSpacesList().stream()
+                    .filter(space -> Spaces.isVisible(space.getName(), user))
+                    .forEach(visible::addSpaces);
+            if (user.admin().isPresent()) {
                 visible.getSpacesBuilderList()
                         .forEach(space -> space.getShardsBuilderList()
                                 .forEach(shard -> shard.clearStart().clearEnd()));

@@ -14,7 +14,7 @@ final class SpaceImpact {
         String name = space.getName();
         return new ResourceImpact(
                 "space " + name,
-                ResourceImpact.usersOf(Spaces.kindOf(name)).or(_ -> name.equals(Spaces.DEFAULT)),
+                user -> Spaces.isVisible(name, user),
                 failure -> Impact.worst(SpaceHealthText.groups(space).stream().map(group -> of(group, failure))));
     }
 

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.util.concurrent.CompletableFuture;
+import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
@@ -64,8 +65,12 @@ public interface Spaces {
 
     CompletableFuture<SurveyResponse> survey();
 
-    /** The bounds of shards are derived from keys, so only root gets them. */
+    /** Of the spaces that are {@link #isVisible visible}. The bounds of shards are derived from keys, so only root gets them. */
     CompletableFuture<SurveyResponse> survey(Caller caller);
+
+    static boolean isVisible(String name, Authorizer user) {
+        return name.equals(DEFAULT) || user.hasAny(kindOf(name));
+    }
 
     /** Whether a majority has not reached the member for {@code spaces.replace-after}, so that its replicas are replaced. */
     boolean isLost(NodeId member);
