@@ -186,6 +186,13 @@ class ApplyTest {
     }
 
     @Test
+    void the_ports_of_nodes_that_share_a_host_are_checked() {
+        assertThat(commands.fails(
+                        "apply " + file("offset", "gateway: {listeners: {last: {address: '127.0.0.1:65535'}}}")))
+                .containsPattern("line 4: .*for the node with offset");
+    }
+
+    @Test
     void only_root_applies_and_the_token_has_only_the_permissions_of_its_application() throws IOException {
         String vault = file("vault", "spaces: {vault: }\nbuckets: {vault: }");
         commands.enableAccessControl();
@@ -193,6 +200,13 @@ class ApplyTest {
             for (String command : List.of("apply " + vault, "export vault", "env --app vault")) {
                 assertThat(commands.fails(command + " --user anna")).contains("Permission denied");
             }
+            assertThat(commands.fails("apply --user root " + file("typo", """
+                    scale:
+                      a: {max: 1, process: {command: a, account: app-typo}}
+                      b: {max: 1, process: {command: b, account: app-tpyo}}
+                    """)))
+                    .containsPattern("line 6: .*there is no user app-tpyo")
+                    .doesNotContain("no user app-typo");
             commands.done("apply --user root " + vault);
             String token = Json.read(commands.done("env --app vault --output json --user root"))
                     .path("MERIDIAN_TOKEN")

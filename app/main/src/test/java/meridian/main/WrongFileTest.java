@@ -28,7 +28,7 @@ class WrongFileTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.inRegions("eu")
             .with(Components.ALL)
-            .settings("spaces: {max: 4}\nautoscale: {targets-max: 1}\npostgres: {databases-max: 1}")
+            .settings("spaces: {max: 4}\nautoscale: {targets-max: 1}\npostgres: {databases-max: 1, binaries: [absent]}")
             .start();
 
     private final ClusterCommands commands = new ClusterCommands(cluster);
@@ -94,6 +94,33 @@ class WrongFileTest {
                 survive: # is missing
                 spaces: {new: {kind: other}} # is not one of
                 """);
+    }
+
+    @Test
+    void a_wrong_home_hides_no_port_that_is_in_use() {
+        assertProblems("""
+                name: wrong
+                home: mars # no node is in mars
+                survive: none
+                spaces: {new: {port: %d}} # is in use
+                """.formatted(spacePort));
+    }
+
+    @Test
+    void a_database_needs_postgresql() {
+        assertProblems(HEADER + "databases: {orders: } # No node has PostgreSQL");
+    }
+
+    @Test
+    void udp_and_tcp_ports_are_checked_separately() {
+        assertProblems(HEADER + """
+                gateway:
+                  services: {dns: {endpoints: ['127.0.0.1:53']}}
+                  listeners:
+                    a: {address: '127.0.0.1:%1$d', protocol: tcp, service: dns}
+                    b: {address: '127.0.0.1:%1$d', protocol: udp, service: dns}
+                    c: {address: '127.0.0.1:%1$d', protocol: udp, service: dns} # is in use by gateway.listeners.b
+                """.formatted(FreePorts.take(1)));
     }
 
     @Test

@@ -1,18 +1,21 @@
 package meridian.node;
 
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.IntStream;
-import meridian.base.Address;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
+import meridian.component.PortOffset;
 import meridian.component.PortSpec;
 import meridian.component.UserApi;
 import meridian.component.application.ApplicationApi;
+import meridian.component.application.ApplicationApi.Socket;
 
 /**
  * Serves {@link ApplicationApi#PORT_PROBLEM}. All nodes check their configuration, because some ports open only at first
@@ -27,14 +30,29 @@ final class PortCheck {
         Map<Integer, String> configured = configuredPorts(config);
         Rpc<Integer, String> users = node.cluster()
                 .rpc(Rpc.Spec.of("port-user", Integer.class, String.class), port -> configured.getOrDefault(port, ""));
-        new UserApi(node).local(ApplicationApi.PORT_PROBLEM, (request, text) -> {
+        Rpc<Boolean, Integer> offsets = node.cluster()
+                .rpc(
+                        Rpc.Spec.of("port-offset", Boolean.class, Integer.class),
+                        _ -> node.use(PortOffset.class).get());
+        UserApi api = new UserApi(node);
+        api.local(ApplicationApi.PORT_OFFSETS, (request, _) -> {
             request.requireRoot("");
-            Address address = Address.parse(text);
-            return users.callAll(address.port(), TIMEOUT).join().entrySet().stream()
+            return offsets.callAll(true, TIMEOUT).join().values().stream()
+                    .mapToInt(Integer::intValue)
+                    .distinct()
+                    .sorted()
+                    .toArray();
+        });
+        api.local(ApplicationApi.PORT_PROBLEM, (request, socket) -> {
+            request.requireRoot("");
+            if (socket.udp()) {
+                return bindProblem(socket);
+            }
+            return users.callAll(socket.port(), TIMEOUT).join().entrySet().stream()
                     .filter(each -> !each.getValue().isEmpty())
                     .min(Map.Entry.comparingByKey())
                     .map(each -> "is in use by " + each.getValue() + " on " + each.getKey())
-                    .orElseGet(() -> bindProblem(address));
+                    .orElseGet(() -> bindProblem(socket));
         });
     }
 
@@ -55,10 +73,15 @@ final class PortCheck {
         return ports;
     }
 
-    private static String bindProblem(Address address) {
-        try (ServerSocket _ = new ServerSocket(address.port(), 1, InetAddress.getByName(address.host()))) {
+    private static Closeable bind(Socket socket) throws IOException {
+        InetAddress host = InetAddress.getByName(socket.host());
+        return socket.udp() ? new DatagramSocket(socket.port(), host) : new ServerSocket(socket.port(), 1, host);
+    }
+
+    private static String bindProblem(Socket socket) {
+        try (Closeable _ = bind(socket)) {
             return "";
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             return "is in use or not available: " + e.getMessage();
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** The operations behind {@code meridian scale} and the console's page. */
 public final class ScaleApi {
     public static final ApiCall<String, Applied> APPLY = call("apply", String.class, Applied.class);
-    public static final ApiCall<String, Boolean> CHECK = call("check", String.class, Boolean.class);
+    public static final ApiCall<Declared, Boolean> CHECK = call("check", Declared.class, Boolean.class);
     public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);
     public static final ApiCall<Selection, Details[]> SHOW = call("show", Selection.class, Details[].class);
     public static final ApiCall<String, String> FILE = call("file", String.class, String.class);
@@ -28,6 +28,9 @@ public final class ScaleApi {
     private static <Q, R> ApiCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
         return new ApiCall<>("autoscale", name, request, response);
     }
+
+    /** @param account the user of the target's application, which may not exist yet */
+    public record Declared(String text, String account) {}
 
     public record Applied(String name, List<String> regions, boolean created, boolean paused) {}
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import meridian.access.Access;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Policy;
@@ -57,8 +58,8 @@ final class ScaleOperations {
     UserApi register() {
         UserApi api = new UserApi(node);
         api.audited(ScaleApi.APPLY, this::apply);
-        api.read(ScaleApi.CHECK, (request, text) -> {
-            check(request, text);
+        api.read(ScaleApi.CHECK, (request, declared) -> {
+            check(request, declared.text(), Set.of(declared.account()));
             return true;
         });
         api.audited(ScaleApi.SET, this::set);
@@ -97,7 +98,8 @@ final class ScaleOperations {
         return region == null ? entry.regions() : List.of(region);
     }
 
-    private ScaleState.Entry check(UserApi.Request request, String text) {
+    /** @param newUsers those that will be created before the target */
+    private ScaleState.Entry check(UserApi.Request request, String text, Set<String> newUsers) {
         request.require(
                 "",
                 Optional.of("Permission denied: a role must grant `write NAME --on scale`.")
@@ -121,13 +123,22 @@ final class ScaleOperations {
                 target.workload().driver(),
                 "the driver cannot be changed; delete the target first");
 
+        if (target.workload() instanceof ProcessSpec process && process.account() instanceof String user) {
+            Access access = node.access().state();
+            errors.require(
+                    !access.enabled()
+                            || newUsers.contains(user)
+                            || access.user(user).isPresent(),
+                    "process.account",
+                    "there is no user " + user);
+        }
         checkOthers(target, errors);
         errors.throwIfAny();
         return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions), target);
     }
 
     private ScaleApi.Applied apply(UserApi.Request request, String text) {
-        ScaleState.Entry entry = check(request, text);
+        ScaleState.Entry entry = check(request, text, Set.of());
         boolean created = state.find(entry.name()).isEmpty();
         boolean paused = node.state().transact(txn -> {
             txn.scan(KeyRange.prefix(Bytes.utf8(ScaleState.TARGETS)), Integer.MAX_VALUE);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.Declaration;
 import meridian.component.application.EmbeddedFile;
@@ -36,12 +37,17 @@ final class RoutesResource implements ResourceType<EmbeddedFile> {
     public List<Port> ports(Declaration declaration) {
         Draft<GatewayFragment> draft = ConfigFile.draftUntrusted(declaration.yaml(), GatewayFragment::read);
         return draft.value().listeners().entrySet().stream()
-                .filter(each -> each.getValue().protocol() != GatewayListenerConfig.Protocol.UDP)
-                .map(each -> new Port(
-                        List.of("listeners", each.getKey(), "address"),
-                        each.getValue().listener().address()))
+                .flatMap(each -> ports(List.of("listeners", each.getKey(), "address"), each.getValue()))
                 .filter(port -> draft.isValid(String.join(".", port.path())))
                 .toList();
+    }
+
+    private static Stream<Port> ports(List<String> path, GatewayListenerConfig config) {
+        Stream<Boolean> transports = config.http3()
+                ? Stream.of(false, true)
+                : Stream.of(config.protocol() == GatewayListenerConfig.Protocol.UDP);
+        return transports.map(udp -> new Port(
+                path, config.listener().address(), udp, config.listener().reusePort()));
     }
 
     @Override

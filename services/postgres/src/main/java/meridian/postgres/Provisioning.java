@@ -39,6 +39,11 @@ record Provisioning(Instances host, Frontend frontend) {
         add(request, request.major(), usual(), null);
     }
 
+    /** Refuses a database for which too few nodes have PostgreSQL, and creates nothing. */
+    void check(SqlApi.Create request) {
+        plan(request, request.major(), usual(), null);
+    }
+
     /** For a database from another cluster, whose regions this one may lack. */
     Spec adapt(Spec spec, int major) {
         boolean fits = new Placer(
@@ -119,6 +124,12 @@ record Provisioning(Instances host, Frontend frontend) {
     }
 
     void add(SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
+        host.catalog()
+                .create(plan(request, wanted, defaults, origin), host.config().databasesMax());
+    }
+
+    private Database plan(
+            SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
         requireValid(request.name());
         String survive = Objects.requireNonNullElse(
                 request.survive(), defaults.survival().word());
@@ -142,9 +153,6 @@ record Provisioning(Instances host, Frontend frontend) {
                 host.node().ports().randomness().nextLong());
         // A recovery ends with a timeline of its own.
         Topology topology = Topology.after(origin == null ? INITIAL_TIMELINE : origin.timeline() + 1);
-        host.catalog()
-                .create(
-                        new Database(request.name(), id, version.getKey(), origin, spec, nodes, topology),
-                        host.config().databasesMax());
+        return new Database(request.name(), id, version.getKey(), origin, spec, nodes, topology);
     }
 }

@@ -15,6 +15,7 @@ public final class SqlApi {
     public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
 
     public static final ApiCall<Create, Boolean> CREATE = call("create", Create.class, Boolean.class);
+    public static final ApiCall<Create, Boolean> CHECK = call("check", Create.class, Boolean.class);
     public static final ApiCall<Boolean, Quota> QUOTA = Quota.call(CREATE.component());
     public static final ApiCall<Recover, Boolean> RESTORE = call("restore", Recover.class, Boolean.class);
     public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);

@@ -59,6 +59,11 @@ final class SqlOperations {
                         host.config().databasesMax(),
                         catalog.all().size()));
         api.read(SqlApi.ENDPOINT, (_, _) -> endpoint());
+        api.read(SqlApi.CHECK, (request, create) -> {
+            request.require(Login.KIND, Permission.Action.ADMIN, create.name());
+            provisioning.check(create);
+            return true;
+        });
         forAdmins(SqlApi.CREATE, SqlApi.Create::name, (_, create) -> {
             provisioning.create(create);
             return true;

@@ -43,7 +43,8 @@ abstract class ApplicationCommand extends RemoteCommand {
                     new ApplicationFile(yaml, typesAndRole(), inventory.sites(), singleNode),
                     components,
                     inventory,
-                    declared -> new ApplyContext(context, remote, cluster, declared));
+                    declared -> new ApplyContext(
+                            context, remote, cluster, declared.resources(), RoleResource.accountOf(declared.name())));
         } catch (InvalidConfigException e) {
             throw new Failure(Text.printableLines(ConfigProblems.describe(file, e)) + "\nNothing was changed.", e);
         }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -38,7 +37,8 @@ final class ApplicationFile {
     private final boolean singleNode;
     private final FileProblems problems;
     private final Header header;
-    private final boolean hasValidHeader;
+    private final boolean hasValidName;
+    private final boolean hasValidPlacement;
 
     private record Header(String name, VoterPlacement placement) {
         static Header read(Fields fields, List<ResourceType<?>> types) {
@@ -72,8 +72,9 @@ final class ApplicationFile {
         Optional<String> lack = placement.lack(sites);
         lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
         this.header = new Header(String.valueOf(top.get("name")), placement);
-        this.hasValidHeader = lack.isEmpty()
-                && Stream.of("name", Declaration.HOME, Declaration.SURVIVE).allMatch(given::isValid);
+        this.hasValidName = given.isValid("name");
+        this.hasValidPlacement =
+                lack.isEmpty() && given.isValid(Declaration.HOME) && given.isValid(Declaration.SURVIVE);
     }
 
     static ObjectNode schema(List<ResourceType<?>> types) {
@@ -102,9 +103,14 @@ final class ApplicationFile {
         return problems;
     }
 
-    /** Without it, comparing with the cluster would report misleading problems. */
-    boolean hasValidHeader() {
-        return hasValidHeader;
+    /** Without it, the application's own resources and ports would seem to be another's. */
+    boolean hasValidName() {
+        return hasValidName;
+    }
+
+    /** Without it, comparing settings with the cluster would report misleading problems. */
+    boolean hasValidPlacement() {
+        return hasValidPlacement;
     }
 
     Application application(Set<String> resources) {

@@ -35,7 +35,7 @@ final class ApplyPlan {
             ApplicationFile file,
             List<Component<?>> components,
             Inventory inventory,
-            Function<Set<String>, ApplyContext> connect) {
+            Function<Application, ApplyContext> connect) {
         SequencedMap<ResourceType<?>, List<Declaration>> sections = new LinkedHashMap<>();
         ApplicationCommand.typesOf(components).forEach(type -> sections.put(type, file.declarations(type.section())));
         List<String> grants = new ArrayList<>();
@@ -48,8 +48,8 @@ final class ApplyPlan {
 
         this.file = file;
         this.inventory = inventory;
-        this.context = connect.apply(ids);
         this.application = file.application(ids);
+        this.context = connect.apply(application);
         this.ports = new DeclaredPorts(context.cluster(), file.problems());
         sections.forEach(this::compare);
         // Last, because a component that the comparison has started may have created a space.
@@ -87,7 +87,7 @@ final class ApplyPlan {
             // A request would start the component.
             return;
         }
-        Set<String> existing = file.hasValidHeader() ? type.names(context) : Set.of();
+        Set<String> existing = file.hasValidName() ? type.names(context) : Set.of();
         Function<String, Optional<S>> find =
                 name -> existing.contains(name) ? Optional.of(type.get(context, name)) : Optional.empty();
         undeclared.forEach(name -> removed.add(new ResourceChange<>(type, name, find.apply(name), Optional.empty())));
@@ -96,10 +96,10 @@ final class ApplyPlan {
             Optional<String> nameProblem = type.nameProblem(each.name());
             nameProblem.ifPresent(problem -> file.problems().add(path, problem));
             Optional<S> wanted = file.problems().attempt(path, each.yaml(), () -> type.parse(each));
-            if (file.hasValidHeader()) {
+            if (file.hasValidName()) {
                 ResourceChange<S> change = new ResourceChange<>(type, each.name(), find.apply(each.name()), wanted);
                 checkClaims(path, each, change);
-                if (nameProblem.isEmpty()) {
+                if (nameProblem.isEmpty() && file.hasValidPlacement()) {
                     checkSettings(path, each, change);
                 }
                 declared.add(change);

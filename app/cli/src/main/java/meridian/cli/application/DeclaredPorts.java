@@ -3,17 +3,20 @@ package meridian.cli.application;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.command.ClusterConnection;
 import meridian.component.application.ApplicationApi;
+import meridian.component.application.ApplicationApi.Socket;
 import meridian.component.application.ResourceType.Port;
 
 /** Finds the ports of an application file that collide with each other or with the cluster's. */
 final class DeclaredPorts {
     private final ClusterConnection cluster;
     private final FileProblems problems;
-    private final Map<String, Address> byKey = new LinkedHashMap<>();
+    private final Map<Socket, String> keys = new LinkedHashMap<>();
 
     DeclaredPorts(ClusterConnection cluster, FileProblems problems) {
         this.cluster = cluster;
@@ -22,26 +25,53 @@ final class DeclaredPorts {
 
     /** @param open the ports that the resource has already */
     void add(List<String> resource, Port port, List<Port> open) {
-        Address address = port.address();
-        if (address.port() == 0) {
-            return;
-        }
-        boolean isOpen = open.stream().anyMatch(each -> collide(each.address(), address));
-        String problem = byKey.entrySet().stream()
-                .filter(each -> collide(each.getValue(), address))
-                .map(each -> "is in use by " + each.getKey())
-                .findFirst()
-                .orElseGet(() -> isOpen ? "" : ApplicationApi.PORT_PROBLEM.send(cluster, address.toString()));
         List<String> path =
                 Stream.concat(resource.stream(), port.path().stream()).toList();
-        if (problem.isEmpty()) {
-            byKey.put(String.join(".", path), address);
-        } else {
-            problems.add(path, "port " + address.port() + " " + problem);
-        }
+        List<Socket> own = open.stream().flatMap(this::sockets).toList();
+        List<Socket> wanted = sockets(port).toList();
+        wanted.stream()
+                .flatMap(socket -> problem(socket, own).map(text -> describe(socket, port) + " " + text).stream())
+                .findFirst()
+                .ifPresentOrElse(
+                        problem -> problems.add(path, problem),
+                        () -> wanted.forEach(socket -> keys.put(socket, String.join(".", path))));
     }
 
-    private static boolean collide(Address one, Address other) {
-        return one.port() == other.port() && (one.isWildcard() || other.isWildcard() || one.equals(other));
+    private Stream<Socket> sockets(Port port) {
+        Address address = port.address();
+        if (address.port() == 0) {
+            return Stream.empty();
+        }
+        IntStream offsets =
+                port.shared() ? IntStream.of(0) : IntStream.of(ApplicationApi.PORT_OFFSETS.send(cluster, true));
+        return offsets.mapToObj(offset -> new Socket(address.host(), address.port() + offset, port.udp()));
+    }
+
+    private Optional<String> problem(Socket socket, List<Socket> open) {
+        return keys.entrySet().stream()
+                .filter(each -> collide(each.getKey(), socket))
+                .map(each -> "is in use by " + each.getValue())
+                .findFirst()
+                .or(() -> open.stream().anyMatch(each -> collide(each, socket))
+                        ? Optional.empty()
+                        : Optional.of(ApplicationApi.PORT_PROBLEM.send(cluster, socket)))
+                .filter(problem -> !problem.isEmpty());
+    }
+
+    private static String describe(Socket socket, Port port) {
+        int offset = socket.port() - port.address().port();
+        return (socket.udp() ? "UDP port " : "port ")
+                + socket.port()
+                + (offset == 0 ? "" : " (for the node with offset " + offset + ")");
+    }
+
+    private static boolean collide(Socket one, Socket other) {
+        return one.port() == other.port()
+                && one.udp() == other.udp()
+                && (isWildcard(one) || isWildcard(other) || one.equals(other));
+    }
+
+    private static boolean isWildcard(Socket socket) {
+        return new Address(socket.host(), 0).isWildcard();
     }
 }

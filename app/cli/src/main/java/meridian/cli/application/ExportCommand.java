@@ -63,7 +63,7 @@ public final class ExportCommand extends ApplicationCommand {
     protected void run(ClusterConnection cluster) {
         Inventory inventory = ApplicationApi.LIST.send(cluster, true);
         Application application = inventory.find(name).orElseGet(() -> newApplication(inventory));
-        ApplyContext source = new ApplyContext(context, remote, cluster, Set.of());
+        ApplyContext source = new ApplyContext(context, remote, cluster, Set.of(), RoleResource.accountOf(name));
         Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
         file.put(Declaration.HOME, application.home());
         file.put(Declaration.SURVIVE, application.survive());

@@ -22,9 +22,13 @@ public final class ApplicationApi {
     public static final ApiCall<Application, Boolean> RELEASE =
             new ApiCall<>(COMPONENT, "release", Application.class, Boolean.class);
 
-    /** Why the nodes cannot listen on this TCP address; empty if they can. */
-    public static final ApiCall<String, String> PORT_PROBLEM =
-            new ApiCall<>(COMPONENT, "port-problem", String.class, String.class);
+    /** Why the nodes cannot listen there; empty if they can. */
+    public static final ApiCall<Socket, String> PORT_PROBLEM =
+            new ApiCall<>(COMPONENT, "port-problem", Socket.class, String.class);
+
+    /** The distinct {@link meridian.component.PortOffset offsets} of the reachable nodes, ascending. */
+    public static final ApiCall<Boolean, int[]> PORT_OFFSETS =
+            new ApiCall<>(COMPONENT, "port-offsets", Boolean.class, int[].class);
 
     public static final ApiCall<Boolean, Sites> SITES = new ApiCall<>(COMPONENT, "sites", Boolean.class, Sites.class);
 
@@ -35,6 +39,9 @@ public final class ApplicationApi {
         Poll.until(cluster.timeout(), () -> SITES.send(cluster, true).isComplete());
         return SITES.send(cluster, true);
     }
+
+    /** @param port may be out of range, because it includes an offset */
+    public record Socket(String host, int port, boolean udp) {}
 
     /** @param localRegion of the responding node */
     public record Sites(String localRegion, List<Site> members) {

@@ -27,10 +27,13 @@ public interface ResourceType<S> {
 
     S parse(Declaration declaration);
 
-    /** @param path of its key in the declaration */
-    record Port(List<String> path, Address address) {}
+    /**
+     * @param path of its key in the declaration
+     * @param shared whether the nodes of a host all listen on it, without their {@link meridian.component.PortOffset}
+     */
+    record Port(List<String> path, Address address, boolean udp, boolean shared) {}
 
-    /** The TCP ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
+    /** The ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
     default List<Port> ports(Declaration declaration) {
         return List.of();
     }

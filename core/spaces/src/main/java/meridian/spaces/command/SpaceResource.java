@@ -59,7 +59,7 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
     public List<Port> ports(Declaration declaration) {
         Draft<Spec> draft = declaration.draft(SpaceResource::read);
         return draft.isValid("port")
-                ? List.of(new Port(List.of("port"), new Address("0.0.0.0", draft.value().port)))
+                ? List.of(new Port(List.of("port"), new Address("0.0.0.0", draft.value().port), false, false))
                 : List.of();
     }
 

@@ -67,7 +67,7 @@ public final class TargetResource implements ResourceType<EmbeddedFile> {
 
     @Override
     public void check(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
-        ScaleApi.CHECK.send(context.cluster(), wanted.text(name));
+        ScaleApi.CHECK.send(context.cluster(), new ScaleApi.Declared(wanted.text(name), context.account()));
     }
 
     @Override

@@ -68,6 +68,13 @@ public final class DatabaseResource implements ResourceType<DatabaseResource.Spe
     }
 
     @Override
+    public void check(ApplyContext context, String name, Optional<Spec> current, Spec wanted) {
+        if (current.isEmpty()) {
+            SqlApi.CHECK.send(context.cluster(), new SqlApi.Create(name, wanted.home, wanted.survive, null));
+        }
+    }
+
+    @Override
     public void apply(ApplyContext context, String name, Optional<Spec> current, Spec wanted) {
         if (current.isEmpty()) {
             SqlApi.CREATE.send(context.cluster(), new SqlApi.Create(name, wanted.home, wanted.survive, null));
