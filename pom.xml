@@ -4,7 +4,7 @@
 
   <groupId>io.meridian</groupId>
   <artifactId>meridian</artifactId>
-  <version>1.0.0-rc1</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>Meridian</name>
   <description>Coordination, storage and more for services in several regions, in one process per machine</description>

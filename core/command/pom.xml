@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.meridian</groupId>
     <artifactId>meridian</artifactId>
-    <version>1.0.0-rc1</version>
+    <version>1.0.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>meridian-command</artifactId>

@@ -1,7 +1,7 @@
 # Meridian in place of etcd, Redis, Kafka and MinIO. There is neither TLS nor a login, so the ports are published on loopback only.
 services:
   meridian:
-    image: meridian:1.0.0-rc1
+    image: meridian:1.0.0
     command: [dev]
     environment:
       MERIDIAN_ALLOW_INSECURE: "true"

@@ -9,7 +9,7 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <meridian.version>1.0.0-rc1</meridian.version>
+    <meridian.version>1.0.0</meridian.version>
     <!-- What `./meridian package` filled. -->
     <meridian.repository>file://${project.basedir}/../../target/packages/maven</meridian.repository>
   </properties>

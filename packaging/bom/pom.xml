@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.meridian</groupId>
   <artifactId>meridian-bom</artifactId>
-  <version>1.0.0-rc1</version>
+  <version>1.0.0</version>
   <packaging>pom</packaging>
   <name>packaging/bom</name>
   <description>The versions of the published artifacts</description>

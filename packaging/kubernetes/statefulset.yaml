@@ -37,7 +37,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: meridian}
       containers:
         - name: meridian
-          image: meridian:1.0.0-rc1
+          image: meridian:1.0.0
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}

@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.meridian</groupId>
   <artifactId>meridian-bench-spring-gateway</artifactId>
-  <version>1.0.0-rc1</version>
+  <version>1.0.0</version>
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
