@@ -123,7 +123,8 @@ final class ScaleOperations {
                 target.workload().driver(),
                 "the driver cannot be changed; delete the target first");
 
-        if (target.workload() instanceof ProcessSpec process && process.account() instanceof String user) {
+        String user = target.workload() instanceof ProcessSpec process ? process.account() : null;
+        if (user != null) {
             Access access = node.access().state();
             errors.require(
                     !access.enabled()
