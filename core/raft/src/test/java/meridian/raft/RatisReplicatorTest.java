@@ -18,6 +18,7 @@ import meridian.base.Outcome;
 import meridian.base.Urgency;
 import meridian.raft.Cluster.Node;
 import meridian.raft.log.DamagedLog;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
@@ -212,6 +213,29 @@ class RatisReplicatorTest {
             cluster.transfer(leader, cluster.thirdBeside(leader, follower));
 
             Cluster.await("it fails", () -> cluster.failures.contains("the group's members could not be stored"));
+        }
+    }
+
+    @Test
+    void a_node_stores_its_members_if_ratis_fails_to() throws IOException {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node leader = cluster.leader();
+            cluster.write(leader, "first");
+            cluster.awaitSame();
+            Node follower = cluster.follower();
+            Path members =
+                    segment(cluster.folder(follower.member.node().name())).resolveSibling("raft-meta.conf");
+            LogEntryProto before = LogEntryProto.parseFrom(Files.readAllBytes(members));
+            Files.createDirectories(members.resolveSibling("raft-meta.conf.tmp/obstacle"));
+
+            cluster.transfer(leader, cluster.thirdBeside(leader, follower));
+            cluster.write(cluster.leader(), "second");
+            cluster.awaitSame();
+
+            LogEntryProto after = LogEntryProto.parseFrom(Files.readAllBytes(members));
+            assertThat(after.getIndex()).isGreaterThan(before.getIndex());
+            assertThat(after.getConfigurationEntry().getPeersList()).hasSize(3);
+            assertThat(cluster.failures).isEmpty();
         }
     }
 

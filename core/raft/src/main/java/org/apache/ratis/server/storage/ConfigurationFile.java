@@ -12,8 +12,8 @@ import org.apache.ratis.server.RaftConfiguration;
  * @param replace replaces a file atomically and durably, or throws
  */
 public record ConfigurationFile(RaftStorageImpl storage, BiConsumer<Path, byte[]> replace) {
-    /** Writes the entry unless Ratis has stored it or a later one. */
-    public void ensureStored(LogEntryProto entry) {
+    /** Writes the entry unless Ratis has stored it or a later one. Called when entries are applied and when a snapshot is installed. */
+    public synchronized void ensureStored(LogEntryProto entry) {
         RaftConfiguration stored = storage.readRaftConfiguration();
         if (stored == null || stored.getLogEntryIndex() < entry.getIndex()) {
             replace.accept(storage.getStorageDir().getMetaConfFile().toPath(), entry.toByteArray());
