@@ -38,7 +38,7 @@ final class Caches {
                 Environment.ofMachine().with(() -> 1_800_000_000_000L));
     }
 
-    private static CacheServer start(long memory, Eviction eviction, int shards, int requestMax, Environment ports) {
+    static CacheServer start(long memory, Eviction eviction, int shards, int requestMax, Environment ports) {
         return CacheServer.start(
                 new CacheConfig(
                         Startup.FIRST_USE,

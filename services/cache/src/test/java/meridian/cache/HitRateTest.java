@@ -1,6 +1,7 @@
 package meridian.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -9,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntUnaryOperator;
+import meridian.base.Environment;
 import meridian.cache.cli.RespClient;
 import meridian.cache.engine.Eviction;
 import meridian.testkit.SeededRandomness;
@@ -95,6 +98,24 @@ class HitRateTest {
                 .mapToLong(line -> Long.parseLong(line.substring("used_memory:".length())))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void the_hit_rate_does_not_depend_on_the_request_rate() {
+        assertThat(loopHitRate(10)).isCloseTo(loopHitRate(0), within(0.02));
+    }
+
+    private static double loopHitRate(long millisPerRequest) {
+        AtomicLong now = new AtomicLong(1_800_000_000_000L);
+        Environment environment = Environment.ofMachine().with(now::get);
+        try (CacheServer server = Caches.start(MEMORY, Eviction.ALLKEYS_LFU, 1, 1 << 20, environment);
+                RespClient client = new RespClient(server.address().port())) {
+            IntUnaryOperator loop = trace(fill(client, MEMORY / VALUE.length()), "loop");
+            return hitRate(client, request -> {
+                now.addAndGet(millisPerRequest);
+                return loop.applyAsInt(request);
+            });
+        }
     }
 
     @Test

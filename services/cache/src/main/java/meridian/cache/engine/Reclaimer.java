@@ -80,8 +80,8 @@ final class Reclaimer {
             return Long.MAX_VALUE;
         }
         return switch (policy) {
-            case ALLKEYS_LFU, VOLATILE_LFU ->
-                (long) popularity.of(keys.key(address)) << Integer.SIZE | keys.touched(address);
+            // Ties are not broken by recency: in a cyclic scan, the least recently used key is the next one requested.
+            case ALLKEYS_LFU, VOLATILE_LFU -> popularity.of(keys.key(address));
             case VOLATILE_TTL -> keys.end(address);
             case ALLKEYS_RANDOM, VOLATILE_RANDOM, NOEVICTION -> 0;
             case ALLKEYS_LRU, VOLATILE_LRU -> keys.touched(address);
