@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Address;
@@ -26,6 +27,14 @@ public interface Store extends AutoCloseable {
      * NotPermitted} where there is no reply. The unbound store has all permissions.
      */
     Store as(Caller caller);
+
+    /**
+     * The same store for a client that may cancel its request or time out. A canceled request stops waiting for locked keys; an attempt
+     * in progress may still be applied.
+     */
+    default Store withCancellation(BooleanSupplier isCanceled) {
+        return this;
+    }
 
     Accounts accounts();
 

@@ -56,9 +56,8 @@ public final class AuthInterceptor {
 
     /** Fails with {@link EtcdException} if the token is invalid; usually completes immediately. */
     public CompletableFuture<CallContext> admit(ServerCall<?, ?> call, Metadata headers) {
-        String from = Peer.address(call.getAttributes());
         return identify(call.getAttributes(), headers)
-                .thenApply(reply -> context(EtcdErrors.done(reply).value(), from, headers));
+                .thenApply(reply -> context(EtcdErrors.done(reply).value(), call, headers));
     }
 
     CompletableFuture<Reply<Caller>> identify(Attributes connection, Metadata headers) {
@@ -79,8 +78,9 @@ public final class AuthInterceptor {
                         : context.store().accounts().rolesOf(context.user()).handle((_, _) -> context));
     }
 
-    private CallContext context(Caller caller, String from, Metadata headers) {
-        return new CallContext(caller, store.as(caller), from, headers.get(Staleness.MAX_AGE));
+    private CallContext context(Caller caller, ServerCall<?, ?> call, Metadata headers) {
+        String from = Peer.address(call.getAttributes());
+        return new CallContext(caller, store.as(caller), from, call::isCancelled, headers.get(Staleness.MAX_AGE));
     }
 
     private static Optional<String> token(Metadata headers) {

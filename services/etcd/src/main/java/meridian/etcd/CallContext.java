@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.access.Caller;
 import meridian.access.Permission;
@@ -17,6 +18,7 @@ public final class CallContext {
     private final Caller caller;
     private final Store store;
     private final String from;
+    private final BooleanSupplier isCanceled;
     private final @Nullable String maxAge;
     private volatile @Nullable Duration age;
 
@@ -27,15 +29,21 @@ public final class CallContext {
      * @param store the store bound to the caller, which the handler must use
      * @param from the caller's address
      */
-    CallContext(Caller caller, Store store, String from, @Nullable String maxAge) {
+    CallContext(Caller caller, Store store, String from, BooleanSupplier isCanceled, @Nullable String maxAge) {
         this.maxAge = maxAge;
         this.caller = caller;
         this.store = store;
         this.from = from;
+        this.isCanceled = isCanceled;
     }
 
     public Store store() {
         return store;
+    }
+
+    /** For requests that need not complete once the client has canceled the call, or its deadline has passed. */
+    public Store cancelableStore() {
+        return store.withCancellation(isCanceled);
     }
 
     public Caller caller() {

@@ -6,15 +6,19 @@ import static meridian.etcd.Messages.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MoveLeaderRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
+import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.ManagedChannel;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import meridian.base.Limit;
 import meridian.base.Outcome.Refusal;
 import meridian.etcd.service.Identity;
@@ -108,6 +112,17 @@ class OutcomeTest {
         StatusRuntimeException error = catchThrowableOfType(StatusRuntimeException.class, request::run);
         assertThat(error).isNotNull();
         return error;
+    }
+
+    @Test
+    void the_store_learns_that_a_client_has_canceled_its_request() throws Exception {
+        var response = KVGrpc.newFutureStub(channel).txn(TxnRequest.getDefaultInstance());
+        BooleanSupplier isCanceled = store.cancellation.get(30, TimeUnit.SECONDS);
+        assertThat(isCanceled.getAsBoolean()).isFalse();
+
+        response.cancel(true);
+
+        Await.until("the request is canceled", isCanceled::getAsBoolean);
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import meridian.access.Caller;
 import meridian.base.Address;
@@ -31,6 +32,9 @@ import meridian.store.Watcher;
 public final class ScriptedStore implements Store {
     static final NodeId SELF = new NodeId("n1");
     static final NodeId OTHER = new NodeId("n2");
+
+    /** Whether the client has canceled the first request. */
+    final CompletableFuture<BooleanSupplier> cancellation = new CompletableFuture<>();
 
     private volatile Caller lastCaller = Caller.NODE;
     private final AtomicBoolean failsToTellStatus = new AtomicBoolean();
@@ -87,6 +91,12 @@ public final class ScriptedStore implements Store {
     @Override
     public Store as(Caller caller) {
         lastCaller = caller;
+        return this;
+    }
+
+    @Override
+    public Store withCancellation(BooleanSupplier isCanceled) {
+        cancellation.complete(isCanceled);
         return this;
     }
 

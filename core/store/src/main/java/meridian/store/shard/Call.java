@@ -2,7 +2,10 @@ package meridian.store.shard;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,36 +36,53 @@ final class Call {
 
     private final RequestCheck check;
     private final long begin;
+    private final BooleanSupplier isCanceled;
 
-    Call(Router router, Caller caller, RequestCheck check) {
+    /** The groups in which it has met a lock, and so may have left a claim. */
+    private final Set<GroupClient> claimed = ConcurrentHashMap.newKeySet();
+
+    Call(Router router, Caller caller, RequestCheck check, BooleanSupplier isCanceled) {
         this.router = router;
         this.caller = caller;
         this.check = check;
+        this.isCanceled = isCanceled;
         this.age = router.nextAge();
         this.begin = router.ticker.nanos();
     }
 
     Call(Router router, Caller caller) {
-        this(router, caller, new RequestCheck(router.requests));
+        this(router, caller, new RequestCheck(router.requests), () -> false);
     }
 
-    /** Repeats an attempt that had no effect, until the request's timeout. */
+    /**
+     * Repeats an attempt that had no effect, until the request times out or is canceled. Canceled requests are the oldest, so under
+     * overload they would otherwise take the locks from all requests that still have a client.
+     */
     <T> CompletableFuture<Reply<T>> retry(Supplier<CompletableFuture<Reply<T>>> attempt) {
         return repeat(attempt, Replies::isRetryable, 1)
-                .thenApply(reply -> Replies.is(reply, StoreError.Transient.class)
-                        ? Replies.unavailable("the keys are locked by a transaction or a split")
-                        : reply);
+                .thenApply(reply -> Replies.is(reply, StoreError.Transient.class) ? giveUp() : reply);
+    }
+
+    private <T> Reply<T> giveUp() {
+        claimed.forEach(group -> group.submit(new ShardCommand.DropClaim(age), Urgency.AT_ONCE));
+        return Replies.unavailable(
+                isCanceled.getAsBoolean()
+                        ? "the request was canceled"
+                        : "the keys are locked by a transaction or a split");
     }
 
     <T> CompletableFuture<Reply<T>> repeat(
             Supplier<CompletableFuture<Reply<T>>> attempt, Predicate<Reply<T>> again, int number) {
         return attempt.get()
-                .thenCompose(reply ->
-                        again.test(reply) && router.ticker.since(begin).compareTo(router.requests.timeout()) < 0
-                                ? router.pause(number)
-                                        .thenCompose(running ->
-                                                running ? repeat(attempt, again, number + 1) : Replies.of(reply))
-                                : Replies.of(reply));
+                .thenCompose(reply -> again.test(reply) && isAwaited()
+                        ? router.pause(number)
+                                .thenCompose(running ->
+                                        running && isAwaited() ? repeat(attempt, again, number + 1) : Replies.of(reply))
+                        : Replies.of(reply));
+    }
+
+    private boolean isAwaited() {
+        return !isCanceled.getAsBoolean() && router.ticker.since(begin).compareTo(router.requests.timeout()) < 0;
     }
 
     /** Sends a request to each group of a range, and all of them again if one must be retried. */
@@ -73,7 +93,12 @@ final class Call {
     }
 
     <T> CompletableFuture<Reply<T>> submit(GroupClient group, ShardCommand<T> command, Urgency urgency) {
-        return submit(group, new StoreCommand.Shard(command), command.result(), urgency);
+        return submit(group, new StoreCommand.Shard(command), command.result(), urgency)
+                .whenComplete((reply, _) -> {
+                    if (Replies.is(reply, StoreError.Locked.class)) {
+                        claimed.add(group);
+                    }
+                });
     }
 
     <T> CompletableFuture<Reply<T>> submit(

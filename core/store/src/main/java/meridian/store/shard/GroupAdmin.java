@@ -23,7 +23,7 @@ import meridian.store.state.StoreCommand;
 /** The node's own requests to groups, wherever their replicas are. */
 public record GroupAdmin(Router router) {
     private Call call() {
-        return new Call(router, Caller.NODE, new RequestCheck(StoreConfig.DEFAULT.requests()));
+        return new Call(router, Caller.NODE, new RequestCheck(StoreConfig.DEFAULT.requests()), () -> false);
     }
 
     /** Puts users and roles into force in all groups of a space. */

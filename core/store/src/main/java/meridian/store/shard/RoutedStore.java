@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.access.Access;
@@ -59,6 +60,7 @@ public final class RoutedStore implements Store {
     private final Router router;
     private final Layout.Keyspace space;
     private final Caller caller;
+    private final BooleanSupplier isCanceled;
 
     private record Shared(
             Router router,
@@ -78,19 +80,26 @@ public final class RoutedStore implements Store {
                         new RequestCheck(config.requests()),
                         access,
                         new AtomicReference<>(Optional.empty())),
-                Caller.NODE);
+                Caller.NODE,
+                () -> false);
     }
 
-    private RoutedStore(Shared shared, Caller caller) {
+    private RoutedStore(Shared shared, Caller caller, BooleanSupplier isCanceled) {
         this.shared = shared;
         this.router = shared.router;
         this.space = shared.space;
         this.caller = caller;
+        this.isCanceled = isCanceled;
     }
 
     @Override
     public Store as(Caller other) {
-        return new RoutedStore(shared, other);
+        return new RoutedStore(shared, other, isCanceled);
+    }
+
+    @Override
+    public Store withCancellation(BooleanSupplier canceled) {
+        return new RoutedStore(shared, caller, canceled);
     }
 
     @Override
@@ -114,7 +123,7 @@ public final class RoutedStore implements Store {
     }
 
     private Call newCall() {
-        return new Call(router, caller, shared.check);
+        return new Call(router, caller, shared.check, isCanceled);
     }
 
     /** This node may not have applied a recent grant, so it catches up before it refuses. */

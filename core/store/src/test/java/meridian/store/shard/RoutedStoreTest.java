@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import meridian.access.AccessChange;
 import meridian.access.AccessProblem;
@@ -45,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class RoutedStoreTest {
@@ -279,9 +282,7 @@ class RoutedStoreTest {
         Watcher watcher = watch(sharded, "a", 0);
         GroupClient shard = fixture.router.client(1);
         TransactionId id = new TransactionId(1, 1, 2);
-        long prepared =
-                revision(shard.submit(new ShardCommand.Prepare(id, 1, new Part(puts("a1"), List.of())), Urgency.AT_ONCE)
-                        .join());
+        long prepared = revision(lock(id, 1, "a1"));
         value(put(sharded, "b"));
         value(put(sharded, "a2"));
 
@@ -292,6 +293,34 @@ class RoutedStoreTest {
                 .join());
 
         assertThat(List.of(next(watcher), next(watcher))).containsExactly(List.of("a1"), List.of("a2"));
+    }
+
+    /** With an older holder of the lock a transaction aborts and retries; with a younger one it waits. */
+    @ParameterizedTest
+    @CsvSource({"a, 1", "a z, 1", "a z, " + Long.MAX_VALUE})
+    void a_canceled_request_stops_waiting_and_does_not_block_younger_ones(String keys, long holderAge) {
+        TransactionId holder = new TransactionId(1, 1, 2);
+        value(lock(holder, holderAge, "a"));
+        AtomicBoolean canceled = new AtomicBoolean();
+        var request = sharded.withCancellation(canceled::get).transact(puts(keys.split(" ", -1)));
+        assertThat(request).isNotDone();
+
+        canceled.set(true);
+
+        assertThat(request.join()).isEqualTo(Replies.unavailable("the request was canceled"));
+        value(fixture.router
+                .client(1)
+                .submit(new ShardCommand.Resolve(holder, Optional.empty()), Urgency.AT_ONCE)
+                .join());
+        assertThat(list(sharded, "")).isEmpty();
+        value(lock(new TransactionId(2, 2, 2), Long.MAX_VALUE, "a"));
+    }
+
+    private Reply<?> lock(TransactionId id, long age, String key) {
+        return fixture.router
+                .client(1)
+                .submit(new ShardCommand.Prepare(id, age, new Part(puts(key), List.of())), Urgency.AT_ONCE)
+                .join();
     }
 
     @Test

@@ -47,9 +47,9 @@ public final class KvService {
     private CompletableFuture<RangeResponse> range(CallContext context, RangeRequest request) {
         Optional<Duration> maxAge = context.maxAge();
         if (maxAge.isEmpty()) {
-            return context.store().read(Requests.range(request)).thenApply(replies::range);
+            return context.cancelableStore().read(Requests.range(request)).thenApply(replies::range);
         }
-        return context.store()
+        return context.cancelableStore()
                 .readRecent(
                         Requests.range(request.toBuilder().clearSerializable().build()), maxAge.get())
                 .thenApply(reply -> {
@@ -59,17 +59,19 @@ public final class KvService {
     }
 
     private CompletableFuture<PutResponse> put(CallContext context, PutRequest request) {
-        return context.store().transact(Transaction.of(Requests.put(request))).thenApply(replies::put);
+        return context.cancelableStore()
+                .transact(Transaction.of(Requests.put(request)))
+                .thenApply(replies::put);
     }
 
     private CompletableFuture<DeleteRangeResponse> delete(CallContext context, DeleteRangeRequest request) {
-        return context.store()
+        return context.cancelableStore()
                 .transact(Transaction.of(Requests.delete(request)))
                 .thenApply(replies::delete);
     }
 
     private CompletableFuture<TxnResponse> transact(CallContext context, TxnRequest request) {
-        return context.store().transact(Requests.transaction(request)).thenApply(replies::transaction);
+        return context.cancelableStore().transact(Requests.transaction(request)).thenApply(replies::transaction);
     }
 
     private CompletableFuture<CompactionResponse> compact(CallContext context, CompactionRequest request) {
