@@ -65,6 +65,21 @@ class CoordinatorTest {
     }
 
     @Test
+    void a_restarting_primary_is_awaited_until_the_failover_timeout() {
+        Topology restarting = RUNNING.withSuccessor("n1").withNextEpoch();
+        Map<String, Report> reports = Map.of(
+                "n1", new Report(EU, 6, Report.Role.STARTING, Position.UNKNOWN),
+                "n2", fenced(US, 6, 5, 200),
+                "n3", fenced(AP, 6, 5, 100));
+        Coordinator coordinator =
+                new Coordinator(restarting, "eu", Survival.REGION, List.of("n1", "n2", "n3"), reports);
+
+        assertThat(coordinator.next(Set.of())).isEqualTo(restarting);
+        assertThat(coordinator.next(Set.of(Coordinator.Timeout.PRIMARY)).primary())
+                .contains(US);
+    }
+
+    @Test
     void the_last_primary_alone_decides() {
         assertThat(next(ELECTING, fenced(EU, 6, 5, 100)).primary()).contains(EU);
     }
