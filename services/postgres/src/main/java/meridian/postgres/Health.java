@@ -48,8 +48,12 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                 .toList();
     }
 
+    boolean hasSlots(String node) {
+        return standbys().contains(node) && !lacksSlots(node);
+    }
+
     /** Whether its promotion would lose a change feed's position. */
-    boolean lacksSlots(String node) {
+    private boolean lacksSlots(String node) {
         return standbys().contains(node)
                 && !Objects.requireNonNull(statuses.get(node))
                         .report()

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.Permission;
 import meridian.base.Address;
+import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.command.ApiCall;
 import meridian.component.Buckets;
@@ -32,6 +33,9 @@ import meridian.server.Refusal;
 final class SqlOperations {
     private static final int PARAMETERS_MAX = 100;
     private static final long BACKUP_INTERVAL_MIN = Duration.ofMinutes(1).toMillis();
+
+    /** A standby reports a synchronized slot only with its next poll. */
+    private static final Duration SLOTS_TIMEOUT = Duration.ofSeconds(2);
 
     private final Instances host;
     private final Provisioning provisioning;
@@ -216,7 +220,8 @@ final class SqlOperations {
                 .orElseThrow(() -> new Refusal("There is no standby that has caught up"
                         + (target.node() == null ? "." : " on " + target.node() + ".")));
         Refusal.unless(
-                !health.lacksSlots(successor.node()),
+                Poll.until(
+                        SLOTS_TIMEOUT, () -> provisioning.health(target.name()).hasSlots(successor.node())),
                 successor.node()
                         + " has not synchronized all logical replication slots: let their consumers catch up, or drop them.");
         return replace(

@@ -3,7 +3,12 @@ package meridian.postgres;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import meridian.base.Bytes;
+import meridian.cluster.Cluster;
+import meridian.cluster.SystemState;
 import meridian.postgres.failover.Replica;
+import meridian.store.GroupControl;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -25,6 +30,17 @@ class PlacementTest {
         shop.commands.until("region list", "(?m)^us +[0-9]+ resources +continues");
         assertThat(shop.commands.done("region list --output json")).contains("database shop");
         assertThat(shop.commands.done("region list")).doesNotContain("database shop");
+    }
+
+    @Test
+    void create_waits_for_a_node_that_has_not_announced_its_region() {
+        SystemState members = new SystemState(shop.cluster.node(0).use(GroupControl.class), Cluster.STATE, List.of());
+        // As after its first start. The node announces its site within a second.
+        members.update(txn -> txn.delete(Bytes.utf8("sites/n2")));
+
+        shop.commands.done("sql create early");
+
+        assertThat(shop.commands.done("sql show early")).containsPattern("n2 +us");
     }
 
     @Test

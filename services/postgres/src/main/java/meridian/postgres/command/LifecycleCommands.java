@@ -10,6 +10,7 @@ import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.component.Formats;
+import meridian.component.application.ApplicationApi;
 import meridian.component.application.PlacementOptions;
 import meridian.postgres.SqlApi;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,7 @@ final class LifecycleCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
+            ApplicationApi.awaitSites(cluster);
             SqlApi.CREATE.send(cluster, creation(name, major));
             finish(cluster, "Created", name);
         }
