@@ -190,7 +190,7 @@ final class Deployer {
             throw new Refusal("Workers log in to the brokers of other machines, which requires `meridian access on`.");
         }
         resources.buckets();
-        Set<String> topics = resources.topics().list().keySet();
+        Set<String> topics = resources.awaitTopics(pipeline, pending);
         Map<String, String> errors = resources.missing(pipeline, topics, pending);
         List<String> regions = node.cluster().members().stream()
                 .map(member -> member.site().region())

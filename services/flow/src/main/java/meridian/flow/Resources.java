@@ -2,6 +2,7 @@ package meridian.flow;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import meridian.access.ApiToken;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
+import meridian.base.Poll;
 import meridian.component.Buckets;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
@@ -38,6 +40,7 @@ import meridian.server.Refusal;
 /** The topics, buckets, spaces and connections that pipelines use. */
 record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys) {
     private static final int JAR_BYTES_MAX = 32 << 20;
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
     private static final String MESSAGE_BYTES_MAX = Integer.toString(8 << 20);
     private static final Map<String, String> INPUT = Map.of(
             "retention.ms", Long.toString(Duration.ofDays(14).toMillis()), "max.message.bytes", MESSAGE_BYTES_MAX);
@@ -60,6 +63,21 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     Buckets buckets() {
         return node.find(Buckets.class)
                 .orElseThrow(() -> new Refusal("Pipelines need object storage on this node: see files.startup."));
+    }
+
+    /** All topics. Brokers learn of a new topic after its creation was acknowledged, so it waits briefly for those of the pipeline. */
+    Set<String> awaitTopics(Pipeline pipeline, Set<String> pending) {
+        List<String> needed = Permissions.of(pipeline).stream()
+                .filter(need -> need.is(Permissions.TOPIC))
+                .map(Permissions.Need::name)
+                .filter(name -> !pending.contains("topics/" + name))
+                .toList();
+        Set<String> found = new HashSet<>();
+        Poll.until(METADATA_TIMEOUT, () -> {
+            found.addAll(topics().list().keySet());
+            return found.containsAll(needed);
+        });
+        return found;
     }
 
     /** What the pipeline names but does not exist, by the key of the file. */

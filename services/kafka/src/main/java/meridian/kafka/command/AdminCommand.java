@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import meridian.base.Poll;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Mixin;
 abstract class AdminCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int POLLS_MAX = 60;
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
 
     @Mixin
     final KafkaOptions connection;
@@ -65,6 +67,11 @@ abstract class AdminCommand implements Callable<Integer> {
 
     final void create(Admin admin, List<NewTopic> topics) {
         create(admin, topics, new CreateTopicsOptions());
+        // The controller responds before the brokers know the topics.
+        List<String> names = topics.stream().map(NewTopic::name).toList();
+        Poll.until(
+                METADATA_TIMEOUT,
+                () -> KafkaOptions.get(admin.listTopics().names()).containsAll(names));
     }
 
     /** At the first use of Kafka one broker responds while others are still starting. */
