@@ -29,7 +29,7 @@ class FalseSyncTest {
     @Test
     void disabled_syncs_are_detected_after_a_power_loss() {
         ShortRun run = new ShortRun("canary", WorkloadKind.usual(), List.of(POWER_LOSS_UNSYNCED));
-        assertThatThrownBy(run::run).hasMessageContaining("acknowledged writes are there? was acknowledged at");
+        assertThatThrownBy(run::run).hasMessageContaining("acknowledged writes are present? was acknowledged at");
     }
 
     /** The nodes lose all writes since their bootstrap; the bootstrap itself must survive. */

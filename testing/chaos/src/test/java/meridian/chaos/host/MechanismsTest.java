@@ -36,7 +36,7 @@ class MechanismsTest {
     void without_root_it_reports_why_no_mechanism_is_available() {
         Command.Result result = probe("-u", "MERIDIAN_OUTSIDE", "MERIDIAN_NOT_ISOLATED=that needs root");
         assertThat(result.output().lines())
-                .contains("DISKS: There are no namespaces of our own: that needs root")
+                .contains("DISKS: Cannot create namespaces: that needs root")
                 .hasSize(1 + Mechanism.values().length);
     }
 
