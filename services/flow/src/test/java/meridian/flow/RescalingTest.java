@@ -8,8 +8,10 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @Tag("process")
+@Isolated("Its pipeline uses two cores")
 class RescalingTest {
     @AutoClose
     private final Pipelines flow = new Pipelines(TestCluster.ofSize(1)
