@@ -122,7 +122,7 @@ class OutcomeTest {
 
         response.cancel(true);
 
-        Await.until("the request is canceled", isCanceled::getAsBoolean);
+        Await.until("the request is canceled", isCanceled);
     }
 
     @Test
