@@ -61,11 +61,23 @@ class RoutedStoreTest {
 
     @BeforeEach
     void open(@TempDir Path folder) {
+        open(folder, StoreConfig.DEFAULT.requests().timeout());
+    }
+
+    private void open(Path folder, Duration timeout) {
         StoreConfig usual = StoreConfig.DEFAULT;
+        StoreConfig.Requests requests = usual.requests();
         fixture = new ShardsFixture(
                 folder,
                 new StoreConfig(
-                        usual.requests(),
+                        new StoreConfig.Requests(
+                                requests.operationsMax(),
+                                requests.operationsTotalMax(),
+                                requests.bytesMax(),
+                                requests.outstandingMax(),
+                                timeout,
+                                requests.backoffMin(),
+                                requests.backoffMax()),
                         usual.reads(),
                         usual.leases(),
                         new StoreConfig.Watches(20, 1000, 1000, QUEUED_BYTES_MAX, 1000, 1000),
@@ -298,7 +310,11 @@ class RoutedStoreTest {
     /** With an older holder of the lock a transaction aborts and retries; with a younger one it waits. */
     @ParameterizedTest
     @CsvSource({"a, 1", "a z, 1", "a z, " + Long.MAX_VALUE})
-    void a_canceled_request_stops_waiting_and_does_not_block_younger_ones(String keys, long holderAge) {
+    void a_canceled_request_stops_waiting_and_does_not_block_younger_ones(
+            String keys, long holderAge, @TempDir Path folder) {
+        // Only the cancellation can end the request.
+        close();
+        open(folder, Duration.ofHours(1));
         TransactionId holder = new TransactionId(1, 1, 2);
         value(lock(holder, holderAge, "a"));
         AtomicBoolean canceled = new AtomicBoolean();
@@ -307,12 +323,15 @@ class RoutedStoreTest {
 
         canceled.set(true);
 
-        assertThat(request.join()).isEqualTo(Replies.unavailable("the request was canceled"));
+        assertThat(request)
+                .succeedsWithin(Duration.ofSeconds(20))
+                .isEqualTo(Replies.unavailable("the request was canceled"));
         value(fixture.router
                 .client(1)
                 .submit(new ShardCommand.Resolve(holder, Optional.empty()), Urgency.AT_ONCE)
                 .join());
-        assertThat(list(sharded, "")).isEmpty();
+        assertThat(Stream.of("a", "z").flatMap(key -> list(sharded, key).stream()))
+                .isEmpty();
         value(lock(new TransactionId(2, 2, 2), Long.MAX_VALUE, "a"));
     }
 
