@@ -30,6 +30,7 @@ final class AttackRun implements AutoCloseable {
     static final String SETTINGS = NodeFile.SMALL + """
             edge:
               config: edge.yaml
+              key: null # set by the CDN workload
             """;
 
     /** Anna, whose password is not needed here. */

@@ -85,12 +85,7 @@ final class NodeFile {
                             .ifPresent(folder -> secure(section.putObject("tls"), folder, place, port));
                 }
             }
-            file = YAML.readerForUpdating(file).readValue(yaml);
-            // A gateway's configuration comes from either a file or a key.
-            if (file.path("edge").has("config")) {
-                file.withObjectProperty("edge").remove("key");
-            }
-            return YAML.writeValueAsString(file);
+            return YAML.writeValueAsString(YAML.readerForUpdating(file).readValue(yaml));
         } catch (JsonProcessingException e) {
             throw new ChaosFailure("The settings are not YAML: " + e.getMessage(), e);
         }
