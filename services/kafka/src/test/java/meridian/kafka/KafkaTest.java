@@ -441,7 +441,10 @@ class KafkaTest {
                 new DataOutputStream(silent.getLast().getOutputStream()).writeInt(16_000_000);
             }
 
-            assertThat(silent.getFirst().getInputStream().read()).isEqualTo(-1);
+            for (Socket socket : silent) {
+                socket.setSoTimeout(30_000);
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
             assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
         } finally {
             for (Socket socket : silent) {

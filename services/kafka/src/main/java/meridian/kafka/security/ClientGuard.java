@@ -94,7 +94,8 @@ public final class ClientGuard {
 
     /** Kafka allocates a request's announced size at once, so a few silent clients could take all request memory. */
     public void closeStalled() {
-        connections.stream().filter(Connection::isStalled).forEach(Connection::disconnect);
+        // Closing one frees memory, which must not change the result for the others.
+        connections.stream().filter(Connection::isStalled).toList().forEach(Connection::disconnect);
     }
 
     /**
@@ -156,6 +157,7 @@ public final class ClientGuard {
         // As of the last check for stalled requests.
         private @Nullable NetworkReceive lastReceive;
         private int lastBytesRead;
+        private boolean memoryWasScarce;
 
         Connection(KafkaChannel built, SocketChannel socket, int receiveBytesMax, MemoryPool pool) {
             this.socket = socket;
@@ -210,12 +212,15 @@ public final class ClientGuard {
         boolean isStalled() {
             NetworkReceive receive = channel.currentReceive();
             ByteBuffer buffer = receive == null ? null : receive.payload();
-            boolean stalled = buffer != null
+            boolean memoryIsScarce = pool.availableMemory() < pool.size() / 2;
+            boolean stalled = (memoryIsScarce || memoryWasScarce)
+                    && buffer != null
                     && Objects.equals(receive, lastReceive)
                     && buffer.position() - lastBytesRead < PROGRESS_BYTES_MIN;
             lastReceive = buffer == null ? null : receive;
             lastBytesRead = buffer == null ? 0 : buffer.position();
-            return stalled && pool.availableMemory() < pool.size() / 2;
+            memoryWasScarce = memoryIsScarce;
+            return stalled;
         }
 
         /** Thread-safe: the network thread reads EOF and cleans up. */
