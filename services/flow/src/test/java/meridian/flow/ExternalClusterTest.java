@@ -1,13 +1,17 @@
 package meridian.flow;
 
+import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import meridian.testcluster.Http;
 import meridian.testkit.FreePorts;
@@ -15,9 +19,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** With a JobManager and a TaskManager from the workers' jars. */
 @Tag("process")
+@Isolated("Flink must fail over within the 30 s after which the node replaces a frozen worker")
 class ExternalClusterTest {
     private static final String PIPELINE = """
         name: windows
@@ -80,9 +86,21 @@ class ExternalClusterTest {
         start(JOB_MANAGER);
         produce(150, 330);
 
-        assertThat(flow.awaitMessages("sums", 5)).hasSize(5).doesNotHaveDuplicates();
+        List<String> sums = await("5 sums", () -> checkpointAndReadSums(job), read -> read.size() >= 5);
+        assertThat(sums).hasSize(5).doesNotHaveDuplicates();
         assertThat(Http.get(port, "/jobs/" + job).body()).contains("\"state\":\"RUNNING\"");
         flow.killWorker("windows");
+    }
+
+    /** Results are committed at checkpoints, which a frozen worker does not trigger. */
+    private List<String> checkpointAndReadSums(String job) {
+        try {
+            Http.post(port, "/jobs/" + job + "/checkpoints", "{}");
+        } catch (CompletionException _) {
+            // The JobManager is still starting.
+        }
+        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+        return flow.messages("sums");
     }
 
     private void produce(int from, int to) {
