@@ -30,7 +30,9 @@ import meridian.bench.report.Measure;
 import meridian.bench.report.Sample;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
+@Isolated("It measures this JVM and its child processes, which would include those of other tests")
 class BenchmarkRunTest {
     private static final Progress SILENT = new Progress(new PrintWriter(Writer.nullWriter()));
     private static final Schedule SHORT =
