@@ -86,7 +86,7 @@ final class SocketSetup {
                 channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) UNSENT_BYTES);
                 channel.config().setWriteBufferWaterMark(WATER_MARKS);
                 if (tls != null) {
-                    channel.pipeline().addLast(tls.handler(channel, server, limits.handshakeTimeout()));
+                    channel.pipeline().addLast(tls.handler(server, limits.handshakeTimeout()));
                 }
                 channel.pipeline().addLast(new FrameDecoder(limits), handshake.apply(channel));
             }

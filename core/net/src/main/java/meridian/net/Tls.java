@@ -1,11 +1,7 @@
 package meridian.net;
 
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslProvider;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -14,7 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Machine;
 import meridian.base.NodeId;
@@ -26,41 +23,27 @@ import meridian.server.TlsFiles;
 /** Mutual TLS: both ends present a certificate from the cluster's CAs, issued to the node that they claim to be. */
 final class Tls {
     private static final String PROTOCOL = "TLSv1.3";
+    private static final List<String> CIPHER_SUITES = List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
-    private final ReloadedFiles<Contexts> contexts;
+    private final ReloadedFiles<SSLContext> context;
 
-    private Tls(ReloadedFiles<Contexts> contexts) {
-        this.contexts = contexts;
+    private Tls(ReloadedFiles<SSLContext> context) {
+        this.context = context;
     }
-
-    private record Contexts(SslContext server, SslContext client) {}
 
     /** Throws {@link IllegalArgumentException} if the files cannot be used. */
     static Tls open(TlsFiles files) {
-        return new Tls(files.open("peer.tls", Machine.disk(), Tls::create));
+        return new Tls(files.open("peer.tls", Machine.disk(), CertifiedKey::jdkContext));
     }
 
-    private static Contexts create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        SslContext server = SslContextBuilder.forServer(identity.key(), identity.chain())
-                .sslProvider(SslProvider.JDK)
-                .protocols(PROTOCOL)
-                .trustManager(authorities)
-                .clientAuth(ClientAuth.REQUIRE)
-                .build();
-        // Peers are known by their node id and not by the host they run on, so the host's name is not checked.
-        SslContext client = SslContextBuilder.forClient()
-                .sslProvider(SslProvider.JDK)
-                .protocols(PROTOCOL)
-                .endpointIdentificationAlgorithm(null)
-                .trustManager(authorities)
-                .keyManager(identity.key(), identity.chain())
-                .build();
-        return new Contexts(server, client);
-    }
-
-    SslHandler handler(Channel channel, boolean asServer, Duration timeout) {
-        Contexts now = contexts.current();
-        SslHandler handler = (asServer ? now.server : now.client).newHandler(channel.alloc());
+    /** Peers are identified by node id, so the host name is not verified; see {@link #misnamed}. */
+    SslHandler handler(boolean asServer, Duration timeout) {
+        SSLEngine engine = context.current().createSSLEngine();
+        engine.setUseClientMode(!asServer);
+        engine.setNeedClientAuth(asServer);
+        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        engine.setEnabledCipherSuites(CIPHER_SUITES.toArray(String[]::new));
+        SslHandler handler = new SslHandler(engine);
         handler.setHandshakeTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
         return handler;
     }
@@ -84,6 +67,6 @@ final class Tls {
     }
 
     void close() {
-        contexts.close();
+        context.close();
     }
 }

@@ -2,7 +2,6 @@ package meridian.node;
 
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -28,7 +27,7 @@ final class MetricsTls {
     private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         List<X509Certificate> trusted = new ArrayList<>(authorities);
         trusted.add(identity.chain().getFirst());
-        return SslContextBuilder.forServer(identity.key(), identity.chain())
+        return identity.serverBuilder()
                 .sslProvider(SslProvider.JDK)
                 .trustManager(trusted)
                 .clientAuth(ClientAuth.REQUIRE)

@@ -201,7 +201,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private static SslContext sslContext(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain());
+        SslContextBuilder builder = identity.serverBuilder();
         if (!authorities.isEmpty()) {
             builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
         }

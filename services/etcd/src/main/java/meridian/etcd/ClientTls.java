@@ -32,9 +32,8 @@ final class ClientTls {
     }
 
     private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        SslContextBuilder builder = GrpcSslContexts.configure(
-                        SslContextBuilder.forServer(identity.key(), identity.chain()))
-                .applicationProtocolConfig(PROTOCOLS);
+        SslContextBuilder builder =
+                GrpcSslContexts.configure(identity.serverBuilder()).applicationProtocolConfig(PROTOCOLS);
         if (!authorities.isEmpty()) {
             builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
         }

@@ -89,7 +89,7 @@ public final class ListenerTls implements AutoCloseable {
 
     private SslContext context(CertifiedKey identity, FileContents contents)
             throws GeneralSecurityException, SSLException {
-        SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain())
+        SslContextBuilder builder = identity.serverBuilder()
                 .sslProvider(provider)
                 .protocols(
                         switch (config.oldest()) {

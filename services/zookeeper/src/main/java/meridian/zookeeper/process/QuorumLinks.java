@@ -1,8 +1,5 @@
 package meridian.zookeeper.process;
 
-import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import meridian.base.Machine;
+import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsPaths;
 import meridian.zookeeper.ServerApi;
@@ -39,15 +37,7 @@ final class QuorumLinks implements ExternalQuorumPeer.Connections {
         this.node = launch.node();
         this.signer = new Signer(launch.secret());
         this.tls = TlsPaths.files(launch.nodeTls())
-                .map(files -> files.open(
-                        "peer.tls",
-                        Machine.disk(),
-                        (identity, authorities) -> ((JdkSslContext)
-                                        SslContextBuilder.forServer(identity.key(), identity.chain())
-                                                .trustManager(authorities)
-                                                .sslProvider(SslProvider.JDK)
-                                                .build())
-                                .context()));
+                .map(files -> files.open("peer.tls", Machine.disk(), CertifiedKey::jdkContext));
     }
 
     @Override
