@@ -21,7 +21,13 @@ record Product(Path home, Path build) {
     private static final String LAUNCHER = "meridian";
 
     /** Several nodes share a small machine with other work. */
-    private static final List<String> SMALL = List.of("-XX:TieredStopAtLevel=1");
+    private static final List<String> SMALL = List.of(
+            "-XX:TieredStopAtLevel=1",
+            // On saturated processors a single compiler thread falls behind, and hot methods stay interpreted.
+            "-XX:CICompilerCount=8",
+            "-XX:-UseDynamicNumberOfCompilerThreads",
+            // The default with both compilers. The 48 MB of C1 alone trigger full collections during warm-up.
+            "-XX:ReservedCodeCacheSize=240m");
 
     /** As set by the launcher; otherwise its newest build, which {@code ./meridian test} updates first. */
     static Product installed() {
