@@ -72,20 +72,25 @@ class LoginTest {
     }
 
     @Test
-    void password_checks_over_the_queue_limit_are_refused() {
+    void password_checks_over_the_queue_limit_are_refused() throws Exception {
         try (Passwords passwords = new Passwords(config, Machine.randomness())) {
-            List<CompletableFuture<String>> hashes = new ArrayList<>();
+            CompletableFuture<Boolean> started = new CompletableFuture<>();
+            CompletableFuture<Boolean> released = new CompletableFuture<>();
+            CompletableFuture<Boolean> running =
+                    passwords.compareLater(CLIENT, () -> started.complete(true) && released.join());
+            started.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+
+            CompletableFuture<String> queued = passwords.hash("queued");
             for (int i = 0; i < 20; i++) {
-                hashes.add(passwords.hash("p" + i));
+                assertThat(passwords.hash("p" + i))
+                        .failsWithin(Duration.ZERO)
+                        .withThrowableThat()
+                        .withCauseInstanceOf(RejectedExecutionException.class);
             }
-            List<Boolean> refused = hashes.stream()
-                    .map(CompletableFuture::isCompletedExceptionally)
-                    .toList();
-            assertThat(refused).startsWith(false).contains(true);
-            assertThat(hashes.getLast())
-                    .failsWithin(Duration.ZERO)
-                    .withThrowableThat()
-                    .withCauseInstanceOf(RejectedExecutionException.class);
+
+            released.complete(true);
+            assertThat(running.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(queued.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).startsWith("$argon2id$");
         }
     }
 
