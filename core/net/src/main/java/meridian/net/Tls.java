@@ -16,7 +16,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.server.CertificateNames;
-import meridian.server.CertifiedKey;
+import meridian.server.JdkTls;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
@@ -33,7 +33,7 @@ final class Tls {
 
     /** Throws {@link IllegalArgumentException} if the files cannot be used. */
     static Tls open(TlsFiles files) {
-        return new Tls(files.open("peer.tls", Machine.disk(), CertifiedKey::jdkContext));
+        return new Tls(files.open("peer.tls", Machine.disk(), JdkTls::context));
     }
 
     /** Peers are identified by node id, so the host name is not verified; see {@link #misnamed}. */

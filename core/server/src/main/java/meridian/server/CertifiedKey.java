@@ -2,10 +2,8 @@ package meridian.server;
 
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateFactory;
@@ -14,10 +12,6 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
 import meridian.base.Bytes;
 
 /**
@@ -26,9 +20,6 @@ import meridian.base.Bytes;
  * @param chain the certificate, followed by its issuers
  */
 public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
-    /** These key stores exist only in memory. The default, PKCS #12, runs PBKDF2 to store a key and again to read it. */
-    private static final String KEY_STORE_TYPE = "JKS";
-
     /** @throws GeneralSecurityException if the certificate or key is invalid, or they do not match */
     public static CertifiedKey parse(Bytes certificate, Bytes key) throws GeneralSecurityException {
         List<X509Certificate> chain = certificates(certificate);
@@ -55,40 +46,7 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
 
     /** A builder for a server that presents this certificate. */
     public SslContextBuilder serverBuilder() {
-        return SslContextBuilder.forServer(key, chain).keyStoreType(KEY_STORE_TYPE);
-    }
-
-    /**
-     * A context of the JDK's provider that presents this certificate and trusts only the given ones. Netty's builder is slow
-     * to start for this provider: its self-test loads Bouncy Castle and validates an RSA key.
-     */
-    public SSLContext jdkContext(List<X509Certificate> trusted) throws SSLException {
-        try {
-            char[] password = {};
-            KeyStore keyStore = emptyKeyStore();
-            keyStore.setKeyEntry("key", key, password, chain.toArray(X509Certificate[]::new));
-            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            keys.init(keyStore, password);
-
-            KeyStore trustStore = emptyKeyStore();
-            for (X509Certificate certificate : trusted) {
-                trustStore.setCertificateEntry("trusted-" + trustStore.size(), certificate);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(trustStore);
-
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new SSLException(e.getMessage(), e);
-        }
-    }
-
-    private static KeyStore emptyKeyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance(KEY_STORE_TYPE);
-        store.load(null, null);
-        return store;
+        return SslContextBuilder.forServer(key, chain).keyStoreType(JdkTls.KEY_STORE_TYPE);
     }
 
     /** While files are being replaced, one may be new and the other old. */

@@ -14,8 +14,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +25,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import org.jspecify.annotations.Nullable;
@@ -160,16 +157,7 @@ public final class EndpointClient implements AutoCloseable {
 
     private SSLContext trusting(Path file) throws IOException {
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (X509Certificate each : new FileContents(Map.of(file, read(file))).certificates(file)) {
-                store.setCertificateEntry("authority-" + store.size(), each);
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
+            return JdkTls.trusting(new FileContents(Map.of(file, read(file))).certificates(file));
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -4,17 +4,15 @@ import java.io.IOException;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.server.CertifiedKey;
+import meridian.server.JdkTls;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Order;
@@ -85,16 +83,7 @@ record AcmeOrder(AcmeConfig config, KeyPair account, Disk disk) {
         if (config.trust().isEmpty()) {
             return SSLContext.getDefault();
         }
-        KeyStore authorities = KeyStore.getInstance(KeyStore.getDefaultType());
-        authorities.load(null, null);
-        for (X509Certificate each :
-                CertifiedKey.certificates(Bytes.wrap(disk.read(config.trust().get())))) {
-            authorities.setCertificateEntry(String.valueOf(authorities.size()), each);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
+        Bytes pem = Bytes.wrap(disk.read(config.trust().get()));
+        return JdkTls.trusting(CertifiedKey.certificates(pem));
     }
 }

@@ -1,7 +1,5 @@
 package meridian.kafka.security;
 
-import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -10,14 +8,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManagerFactory;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.server.CertifiedKey;
+import meridian.server.JdkTls;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** TLS for the broker's listeners from the node's files. New connections use changed files without a restart. */
 public abstract sealed class ReloadedTls implements SslEngineFactory {
-    private static final char[] NO_PASSWORD = {};
     private static final String PROTOCOL = "TLSv1.3";
 
     /** Kafka creates the factories itself, in the broker's process and for the node's own clients. */
@@ -83,34 +79,8 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
     }
 
     private static Material create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        try {
-            KeyStore keys = empty();
-            keys.setKeyEntry(
-                    "node", identity.key(), NO_PASSWORD, identity.chain().toArray(X509Certificate[]::new));
-            KeyStore trusted = empty();
-            for (X509Certificate authority : authorities) {
-                trusted.setCertificateEntry("authority-" + trusted.size(), authority);
-            }
-            KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            own.init(keys, NO_PASSWORD);
-            SSLContext context = SSLContext.getInstance("TLS");
-            if (authorities.isEmpty()) {
-                context.init(own.getKeyManagers(), null, null);
-            } else {
-                TrustManagerFactory others = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-                others.init(trusted);
-                context.init(own.getKeyManagers(), others.getTrustManagers(), null);
-            }
-            return new Material(keys, trusted, context);
-        } catch (GeneralSecurityException | IOException e) {
-            throw new SSLException(e);
-        }
-    }
-
-    private static KeyStore empty() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
+        return new Material(
+                JdkTls.keyStore(identity), JdkTls.trustStore(authorities), JdkTls.context(identity, authorities));
     }
 
     private Material current() {

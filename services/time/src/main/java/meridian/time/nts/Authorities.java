@@ -3,14 +3,13 @@ package meridian.time.nts;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManagerFactory;
+import meridian.server.JdkTls;
 
 /** Trusted certificate authorities for NTS servers. */
 public final class Authorities {
@@ -39,29 +38,16 @@ public final class Authorities {
      */
     public static Authorities of(byte[] certificates) {
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
             Collection<? extends Certificate> all = CertificateFactory.getInstance("X.509")
                     .generateCertificates(new ByteArrayInputStream(certificates));
-            for (Certificate certificate : all) {
-                store.setCertificateEntry(Integer.toString(store.size()), certificate);
-            }
             if (all.isEmpty()) {
                 throw new IllegalArgumentException("it has no certificate");
             }
-            SSLContext trusting = trusting(store);
+            SSLContext trusting = JdkTls.trusting(all);
             return new Authorities(() -> trusting);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("its certificates cannot be read: " + e.getMessage(), e);
         }
-    }
-
-    private static SSLContext trusting(KeyStore store) throws GeneralSecurityException {
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(store);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 
     public SSLSocketFactory sockets() {

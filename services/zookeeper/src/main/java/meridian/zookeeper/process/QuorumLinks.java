@@ -14,7 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import meridian.base.Machine;
-import meridian.server.CertifiedKey;
+import meridian.server.JdkTls;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsPaths;
 import meridian.zookeeper.ServerApi;
@@ -36,8 +36,8 @@ final class QuorumLinks implements ExternalQuorumPeer.Connections {
     QuorumLinks(ServerApi.Launch launch) {
         this.node = launch.node();
         this.signer = new Signer(launch.secret());
-        this.tls = TlsPaths.files(launch.nodeTls())
-                .map(files -> files.open("peer.tls", Machine.disk(), CertifiedKey::jdkContext));
+        this.tls =
+                TlsPaths.files(launch.nodeTls()).map(files -> files.open("peer.tls", Machine.disk(), JdkTls::context));
     }
 
     @Override

@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Ticker;
@@ -32,6 +30,7 @@ import meridian.bench.regions.LongLinks;
 import meridian.bench.report.Spread;
 import meridian.bench.report.Table;
 import meridian.command.HttpJson;
+import meridian.server.JdkTls;
 
 /** Purges and uncached requests in three regions that are 80, 150 and 220 ms apart, with the origin in the first. */
 record CdnRegions(CdnOrigin origin, Path folder, Cleanup cleanup) {
@@ -116,17 +115,9 @@ record CdnRegions(CdnOrigin origin, Path folder, Cleanup cleanup) {
     }
 
     private static SSLContext trusting(Certificate certificate) throws IOException, GeneralSecurityException {
-        KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-        trusted.load(null, null);
         try (InputStream pem = Files.newInputStream(certificate.certificate())) {
-            trusted.setCertificateEntry(
-                    "gateway", CertificateFactory.getInstance("X.509").generateCertificate(pem));
+            return JdkTls.trusting(CertificateFactory.getInstance("X.509").generateCertificates(pem));
         }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trusted);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, trust.getTrustManagers(), null);
-        return context;
     }
 
     /** From the connect to the status line. */

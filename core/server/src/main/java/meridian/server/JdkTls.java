@@ -1,0 +1,83 @@
+package meridian.server;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.util.Collection;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * TLS contexts and key stores of the JDK's provider. Netty's builder is slow to start for this provider: its self-test loads
+ * Bouncy Castle and validates an RSA key.
+ */
+public final class JdkTls {
+    /** These key stores exist only in memory. The default, PKCS #12, runs PBKDF2 to store a key and again to read it. */
+    static final String KEY_STORE_TYPE = "JKS";
+
+    private static final char[] NO_PASSWORD = {};
+
+    private JdkTls() {}
+
+    /** A context that presents no certificate and trusts only the given ones. */
+    public static SSLContext trusting(Collection<? extends Certificate> trusted) throws SSLException {
+        return create(new KeyManager[0], trusted);
+    }
+
+    /** A context that presents the identity's certificate and trusts only the given ones. */
+    public static SSLContext context(CertifiedKey identity, Collection<? extends Certificate> trusted)
+            throws SSLException {
+        try {
+            KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            keys.init(keyStore(identity), NO_PASSWORD);
+            return create(keys.getKeyManagers(), trusted);
+        } catch (GeneralSecurityException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    public static KeyStore keyStore(CertifiedKey identity) throws SSLException {
+        try {
+            KeyStore store = emptyStore();
+            store.setKeyEntry(
+                    "key", identity.key(), NO_PASSWORD, identity.chain().toArray(Certificate[]::new));
+            return store;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    public static KeyStore trustStore(Collection<? extends Certificate> trusted) throws SSLException {
+        try {
+            KeyStore store = emptyStore();
+            for (Certificate certificate : trusted) {
+                store.setCertificateEntry("trusted-" + store.size(), certificate);
+            }
+            return store;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    private static SSLContext create(KeyManager[] keys, Collection<? extends Certificate> trusted) throws SSLException {
+        try {
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(trustStore(trusted));
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new SSLException(e.getMessage(), e);
+        }
+    }
+
+    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KEY_STORE_TYPE);
+        store.load(null, null);
+        return store;
+    }
+}
