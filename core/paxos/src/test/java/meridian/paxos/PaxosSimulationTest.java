@@ -22,6 +22,7 @@ class PaxosSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void clients_detect_each_bug(@TempDir Path folder) {
         for (Canary canary : PaxosScenarios.canaries()) {
             System.out.println(canary.name() + ": " + canary.require(new Trial(canary.scenario(), folder, folder)));

@@ -19,6 +19,7 @@ import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.testkit.SeededRandomness;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -162,6 +163,7 @@ class PlacerTest {
 
     @ParameterizedTest
     @CsvSource({"30, 500, 20", "12, 24, 500", "7, 24, 500", "4, 24, 500"})
+    @Tag("long")
     void groups_settle_after_random_losses_and_moves(int nodes, int spaces, int faults) {
         SeededRandomness random = new SeededRandomness(nodes);
         List<String> regions = List.of("eu", "us", "ap", "sa");

@@ -140,6 +140,7 @@ class ClientMemoryTest {
     }
 
     @Test
+    @Tag("long")
     void an_idle_client_holds_no_memory() {
         for (int i = 0; i < MANY; i++) {
             RespClient client = another();

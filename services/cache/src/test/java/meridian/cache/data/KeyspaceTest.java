@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,8 +64,6 @@ class KeyspaceTest {
                 change(random);
             }
         } while (cursor != 0);
-        for (int i = 0; i < 5000; i++) {
-            assertThat(seen).contains("stays:" + i);
-        }
+        assertThat(IntStream.range(0, 5000).mapToObj(i -> "stays:" + i)).allMatch(seen::contains);
     }
 }

@@ -8,9 +8,7 @@ import java.nio.file.Files;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.base.Machine;
 import meridian.edge.GatewayConfig;
-import meridian.edge.guard.PasswordHash;
 import meridian.server.config.ConfigFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,10 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Cache poisoning and cache deception: a stored response reaches only clients who may see it. */
 class IsolationTest extends WithCachingGateway {
+    /** From passlib's documentation: of "password". */
     private static final String HASH =
-            PasswordHash.of("secret", Machine.randomness()).toString();
+            "$pbkdf2-sha256$6400$.6UI/S.nXIk8jcbdHx3Fhg$98jZicV16ODfEsEZeYPGHU3kbrUrvUEXOPimVSQDD44";
+
     private static final String BASIC = "Authorization: Basic "
-            + Base64.getEncoder().encodeToString("anna:secret".getBytes(StandardCharsets.UTF_8));
+            + Base64.getEncoder().encodeToString("anna:password".getBytes(StandardCharsets.UTF_8));
 
     /** A response to the first request must not be served for the second. */
     @ParameterizedTest
@@ -235,7 +235,7 @@ class IsolationTest extends WithCachingGateway {
                 out.send(200, request.header("x-user"), "Cache-Control: public, max-age=60", "Vary: X-User"));
         assertThat(client.get("/members/a", BASIC).text()).isEqualTo("anna");
         String bob = "Authorization: Basic "
-                + Base64.getEncoder().encodeToString("bob:secret".getBytes(StandardCharsets.UTF_8));
+                + Base64.getEncoder().encodeToString("bob:password".getBytes(StandardCharsets.UTF_8));
         assertThat(client.get("/members/a", bob, "X-User: anna").text()).isEqualTo("bob");
     }
 
