@@ -4,13 +4,9 @@ import java.io.IOException;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.LeaderElectionManagementRequest;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Elections;
 
 /**
  * Lets a voter become a learner while it runs. Ratis 3.3.0 keeps it in the role of a follower until it restarts, and would shut
@@ -19,7 +15,7 @@ import org.apache.ratis.server.RaftServer;
 final class Demotion {
     private final RaftServer server;
     private final RaftServer.Division division;
-    private boolean paused;
+    private volatile boolean paused;
 
     Demotion(RaftServer server, RaftServer.Division division) {
         this.server = server;
@@ -32,21 +28,13 @@ final class Demotion {
                 .anyMatch(each -> each.getId().equals(division.getId()));
     }
 
-    /** Pauses this node's elections while it is a learner, and resumes them afterwards. After a failure the next call retries. */
-    synchronized void update() {
-        boolean learner = isLearner(division) && !division.getInfo().isListener();
-        if (learner != paused) {
-            RaftGroupId group = division.getMemberId().getGroupId();
-            try {
-                RaftClientReply reply = server.leaderElectionManagement(
-                        learner
-                                ? LeaderElectionManagementRequest.newPause(
-                                        ClientId.randomId(), server.getId(), group, CallId.getAndIncrement())
-                                : LeaderElectionManagementRequest.newResume(
-                                        ClientId.randomId(), server.getId(), group, CallId.getAndIncrement()));
-                paused = reply.isSuccess() ? learner : paused;
-            } catch (IOException _) {
-                // The division is starting or closing.
+    /** Pauses this node's elections while it is a learner, and resumes them afterwards. */
+    void update() {
+        // A loop, since a snapshot notification changes the configuration without the lock.
+        while (paused != isLearner(division)) {
+            synchronized (division) {
+                paused = isLearner(division);
+                Elections.setPaused(division, paused);
             }
         }
     }

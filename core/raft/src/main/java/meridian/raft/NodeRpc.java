@@ -290,10 +290,10 @@ final class NodeRpc implements RaftServerRpc {
         Optional.ofNullable(demotion).ifPresent(Demotion::update);
     }
 
-    /** Ratis calls this for each configuration that enters the log, while it holds its locks. */
+    /** Ratis calls this for each configuration that enters the log or arrives with a snapshot notification. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
-        Thread.startVirtualThread(this::updateDemotion);
+        updateDemotion();
         for (RaftPeer peer : peers) {
             NodeId node = Peers.node(peer.getId());
             if (!node.equals(transport.self())) {

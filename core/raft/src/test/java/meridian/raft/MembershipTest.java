@@ -13,6 +13,7 @@ import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Cluster.Node;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.SnapshotConfiguration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,30 @@ class MembershipTest {
             cluster.awaitSame();
             assertThat(absent.replicator.status().role()).isEqualTo(Role.LEARNER);
             assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void a_candidate_that_learns_of_its_demotion_becomes_a_learner() {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node leader = cluster.leader();
+            Node absent = cluster.follower();
+            RaftServer.Division division = absent.replicator.division;
+            // Without responses its election continues round after round.
+            cluster.switchboard.isolate(absent.member.node());
+            assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Demote(absent.member.node()))))
+                    .isInstanceOf(Outcome.Applied.class);
+            Cluster.await("its election timeout", () -> division.getInfo().isCandidate());
+
+            SnapshotConfiguration.install(leader.replicator.division, division);
+            // Several rounds.
+            LockSupport.parkNanos(Duration.ofSeconds(3).toNanos());
+
+            assertThat(cluster.failures).isEmpty();
+            cluster.switchboard.heal();
+            cluster.write(leader, "later");
+            cluster.awaitSame();
+            assertThat(absent.replicator.status().role()).isEqualTo(Role.LEARNER);
         }
     }
 
