@@ -97,6 +97,9 @@ final class ShardController {
     /** At the last poll. A pause of the process since then is no loss of the leader. */
     private boolean hasLeader;
 
+    /** Then no other node can reassign its shards, even while there is no leader. */
+    private boolean onlyMember;
+
     private long leaderSeen;
     private long lastContact;
     private long lastRequests;
@@ -233,7 +236,8 @@ final class ShardController {
     }
 
     private void publish() {
-        boolean connected = hasLeader || ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
+        boolean connected =
+                hasLeader || onlyMember || ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
         boolean stuck =
                 reviewing && members.size() > 1 && ticker.since(reviewStarted).compareTo(STUCK_MAX) > 0;
         Map<String, ShardMap> otherRegions = new TreeMap<>(maps);
@@ -279,6 +283,8 @@ final class ShardController {
             leaderSeen = ticker.nanos();
         }
         hasLeader = group.leader().isPresent();
+        onlyMember =
+                group.members().size() == 1 && group.members().getFirst().node().equals(links.self());
         publish();
         boolean overdue =
                 term == 0 ? ticker.since(lastContact).compareTo(PollTimer.OVERDUE) >= 0 : !requested.isEmpty();
