@@ -19,7 +19,6 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BasicTest {
@@ -169,7 +168,6 @@ class BasicTest {
     }
 
     @Test
-    @Tag("long")
     void a_generated_hash_matches_only_its_password() {
         PasswordHash hash = PasswordHash.parse(PasswordHash.of("secret", world.ports.randomness()));
         assertThat(hash.matches("secret")).isTrue();
