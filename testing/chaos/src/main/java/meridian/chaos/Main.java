@@ -132,8 +132,9 @@ public final class Main implements Callable<Integer> {
             throw new ChaosFailure("--nodes " + nodes + ": choose 3, 5 or 6");
         }
         long chosen = Optional.ofNullable(seed).orElseGet(Experiment::requestedSeed);
+        List<WorkloadKind> named = workloads.stream().map(WorkloadKind::parse).toList();
         FaultMenu menu = menu();
-        List<Phase> phases = phases(menu.chosen());
+        List<Phase> phases = phases(named, menu.chosen());
         String settings = NodeFile.SMALL
                 + Phase.workloadsOf(phases).stream()
                         .map(kind -> kind.settingsIfNamed(Site.harnessAddress(menu.needs())))
@@ -151,14 +152,12 @@ public final class Main implements Callable<Integer> {
         return CommandLine.ExitCode.OK;
     }
 
-    private List<Phase> phases(List<Fault> chosen) {
+    private List<Phase> phases(List<WorkloadKind> named, List<Fault> chosen) {
         Duration length = Duration.ofMinutes(minutes);
-        if (all && workloads.isEmpty()) {
+        if (all && named.isEmpty()) {
             return Phase.ofAllWorkloads(chosen, length);
         }
-        List<WorkloadKind> kinds = workloads.isEmpty()
-                ? WorkloadKind.usual()
-                : workloads.stream().map(WorkloadKind::parse).toList();
+        List<WorkloadKind> kinds = named.isEmpty() ? WorkloadKind.usual() : named;
         return List.of(
                 all ? Phase.inPasses(kinds, chosen, length, chosen) : new Phase(kinds, Schedule.drawn(chosen, length)));
     }
@@ -180,7 +179,7 @@ public final class Main implements Callable<Integer> {
             return ChaosRun.defaultReport("chaos", chosen);
         }
         if (Folders.isInUse(report)) {
-            throw new ChaosFailure("--report " + report + "is not empty; name an empty folder");
+            throw new ChaosFailure("--report " + report + " is not empty; name an empty folder");
         }
         return report;
     }
