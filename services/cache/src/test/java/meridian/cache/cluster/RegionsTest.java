@@ -9,6 +9,7 @@ import meridian.cache.cluster.SimulatedRegions.Region;
 import meridian.cache.region.Regions;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replication between the caches of several regions. */
@@ -32,6 +33,7 @@ class RegionsTest {
     }
 
     @Test
+    @Tag("long")
     void they_converge_whatever_is_written_cut_and_lost() {
         Seeds.forEach(Seeds.of(Integer.getInteger("meridian.seeds", 10)), seed -> {
             world = new SimulatedRegions(ACTIVE, seed, MEMORY);
