@@ -45,7 +45,6 @@ import picocli.CommandLine.Option;
 final class RemoteOptions implements Remote {
     private static final Duration CONNECT_MAX = Duration.ofMillis(500);
     private static final int MESSAGE_BYTES_MAX = 1 << 30;
-    private static final String ENDPOINT_DEFAULT = "127.0.0.1:2379";
     private static final String ENDPOINTS = Installation.ENDPOINTS;
     private static final String OPEN = "A write may have happened or not: read before you repeat it.";
     private static final Metadata.Key<String> OUTCOME =
@@ -278,7 +277,7 @@ final class RemoteOptions implements Remote {
         }
         LocalCluster local = cluster.cluster(installation, disk);
         if (local.isEmpty() && !cluster.isNamed()) {
-            return List.of(parse(ENDPOINT_DEFAULT));
+            return List.of(parse(installation.endpoint()));
         }
         List<Address> running = local.running().stream().map(LocalNode::client).toList();
         if (running.isEmpty()) {

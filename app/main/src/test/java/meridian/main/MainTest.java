@@ -242,10 +242,14 @@ class MainTest {
     @Test
     void a_remote_address_is_not_reported_as_in_use() {
         Path file = home.resolve("n1.yaml");
-        disk.replace(
-                file,
-                "node: {id: n1}\nclient: {listen: \"192.0.2.1:12379\", allow-insecure: true}"
-                        .getBytes(StandardCharsets.UTF_8));
+        disk.replace(file, """
+                node: {id: n1}
+                client: {listen: "192.0.2.1:12379", allow-insecure: true}
+                peer: {listen: "127.0.0.1:%d"}
+                metrics: {listen: "127.0.0.1:%d"}
+                %s
+                """.formatted(FreePorts.take(1), FreePorts.take(1), ComponentPorts.free())
+                .getBytes(StandardCharsets.UTF_8));
 
         assertThat(execute("up", "--config=" + file)).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err())

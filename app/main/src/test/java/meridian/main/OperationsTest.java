@@ -155,7 +155,9 @@ class OperationsTest {
                   listen: "0.0.0.0:%d"
                   tls: {certificate: certs/n1.crt, key: certs/n1.key, authorities: certs/clients-authority.crt}
                 metrics: {listen: "0.0.0.0:%d"}
-                """.formatted(base, base + 1, base + 2).getBytes(StandardCharsets.UTF_8));
+                %s
+                """.formatted(base, base + 1, base + 2, ComponentPorts.free())
+                .getBytes(StandardCharsets.UTF_8));
 
         try (TestCluster cluster = TestCluster.open(home, Components.ALL)) {
             assertThat(new ClusterCommands(cluster).done("status --config=" + file + " --output=json"))

@@ -18,6 +18,9 @@ import picocli.CommandLine;
 
 /** Runs commands in the test's process, and collects their output. */
 public final class Terminal {
+    /** Replaces the default endpoint, so that no test sends a request to a developer's cluster. */
+    private static final String CLOSED_PORT = "127.0.0.1:4";
+
     private final List<Component<?>> components;
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -43,7 +46,7 @@ public final class Terminal {
 
     public CommandLine commandLine(Path home, String... words) {
         return Cli.commandLine(
-                new Installation(home, home, components),
+                new Installation(home, home, home.resolve("data"), CLOSED_PORT, components),
                 new Screen(new PrintWriter(out, true), new PrintWriter(err, true)),
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                 Machine.disk(),

@@ -14,9 +14,10 @@ import meridian.component.Component;
  * @param home the default folder for state: the project's, or one of the user's
  * @param build the folder in which the launcher assembled the build
  * @param data the default folder of local clusters
+ * @param endpoint the node that commands use if there is no local cluster and no other is named
  * @param components the components that its nodes run
  */
-public record Installation(Path home, Path build, Path data, List<Component<?>> components) {
+public record Installation(Path home, Path build, Path data, String endpoint, List<Component<?>> components) {
     public static final String DATA = "MERIDIAN_DATA";
     public static final String ENDPOINTS = "MERIDIAN_ENDPOINTS";
 
@@ -33,15 +34,15 @@ public record Installation(Path home, Path build, Path data, List<Component<?>> 
             List.of("-XX:+UseSerialGC", "-Xms128m", "-Xmx640m", "-XX:MaxDirectMemorySize=256m");
 
     public Installation(Path home, Path build, List<Component<?>> components) {
-        this(home, build, home.resolve("data"), components);
+        this(home, build, home.resolve("data"), "127.0.0.1:" + ClusterPlan.BASE_PORT_DEFAULT, components);
     }
 
     public static Installation current(List<Component<?>> components) {
         Installation usual = new Installation(folder(HOME), folder(BUILD), components);
         return Machine.variable(DATA)
                 .filter(data -> !data.isEmpty())
-                .map(data ->
-                        new Installation(usual.home, usual.build, Path.of(data).toAbsolutePath(), components))
+                .map(data -> new Installation(
+                        usual.home, usual.build, Path.of(data).toAbsolutePath(), usual.endpoint, components))
                 .orElse(usual);
     }
 
