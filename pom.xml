@@ -122,10 +122,11 @@
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.0</jspecify.version>
 
-    <!-- Most test JVMs end before the optimising compiler pays off. -->
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <!-- Most test JVMs end before the optimising compiler pays off.
+         C1 does not inline the rounds of Argon2 by itself, and every login runs them. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:CompileCommand=quiet -XX:CompileCommand=inline,*Argon2BytesGenerator::* -XX:CompileCommand=inline,*Long*::rotateRight</test.jit>
     <test.parallel>true</test.parallel>
-    <test.parallelism>6</test.parallelism>
+    <test.parallelism>4</test.parallelism>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <h2spec.version>0.6</h2spec.version>
@@ -764,7 +765,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xmx2g ${test.jit}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms900m -Xmx2g ${test.jit}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- A deadlock ignores a test's own time limit. This ends it, with a thread dump in surefire-reports. -->
           <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
