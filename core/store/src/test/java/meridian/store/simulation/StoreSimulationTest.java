@@ -25,6 +25,7 @@ class StoreSimulationTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void no_client_gets_an_impossible_response() {
         smoke(StoreScenarios.STORE);
     }
