@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -63,6 +65,7 @@ class TwinTest {
         private final Map<Long, Long> nextNumbers = new HashMap<>();
         private final Map<Long, Long> settled = new HashMap<>();
         private final List<Sent> sent = new ArrayList<>();
+        private final Set<Command> withUnknownSession = new HashSet<>();
         private StoreMachine machine;
         private int folders;
         private long singleIndex;
@@ -127,6 +130,10 @@ class TwinTest {
 
         private void add(List<Command> commands, List<CommandResult<?>> expected) {
             long timestamp = clock + commands.size();
+            // A random session ID may be issued later. Its rejected commands were never applied, so they are no
+            // duplicates.
+            sent.removeIf(it -> withUnknownSession.contains(it.command())
+                    && twin.knows(it.command().session()));
             if (!sent.isEmpty() && randomness.chance(0.1)) {
                 Sent again = randomness.pick(sent);
                 commands.add(again.command());
@@ -151,7 +158,12 @@ class TwinTest {
             long settledBelow = Math.max(1, number - randomness.nextInt(20));
             settled.merge(session, settledBelow, Math::max);
             commands.add(new Command(session, number, settledBelow, StoreCodec.encode(command)));
-            expected.add(twin.knows(session) ? run(command, timestamp) : new CommandResult.SessionExpired<>());
+            if (twin.knows(session)) {
+                expected.add(run(command, timestamp));
+            } else {
+                withUnknownSession.add(commands.getLast());
+                expected.add(new CommandResult.SessionExpired<>());
+            }
         }
 
         private CommandResult<?> run(StoreCommand command, long timestamp) {
