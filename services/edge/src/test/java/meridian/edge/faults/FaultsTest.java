@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import meridian.base.Machine;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
@@ -68,8 +70,11 @@ class FaultsTest {
         try (FaultyOrigin one = new FaultyOrigin(testimony);
                 FaultyOrigin other = new FaultyOrigin(testimony);
                 FaultyOrigin well = new FaultyOrigin(testimony);
-                HttpClient http =
-                        HttpClient.newBuilder().sslContext(papers.trusting()).build();
+                ExecutorService httpThread = Executors.newSingleThreadExecutor();
+                HttpClient http = HttpClient.newBuilder()
+                        .executor(httpThread)
+                        .sslContext(papers.trusting())
+                        .build();
                 Crowd crowd = new Crowd(testimony, randomness)) {
             List<GatewayConfig> configs = new ArrayList<>();
             for (String certificate : List.of(papers.issue("first"), papers.issue("second"))) {
