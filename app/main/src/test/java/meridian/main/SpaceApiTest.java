@@ -43,7 +43,7 @@ class SpaceApiTest {
             .start();
 
     private final ClusterCommands commands = new ClusterCommands(cluster);
-    private final int ordersPort = FreePorts.take(port(2) - port(0) + 1);
+    private final int ordersPort = FreePorts.take(3);
 
     @BeforeAll
     void createSpaces() {
@@ -265,9 +265,9 @@ class SpaceApiTest {
         return cluster.port(node, "client");
     }
 
-    /** Nodes on one host keep the distance between their client ports. */
+    /** Nodes on one host keep the distance between their client ports, which are consecutive here. */
     private int ordersPort(int node) {
-        return ordersPort + port(node) - port(0);
+        return ordersPort + node;
     }
 
     private HttpResponse<String> put(int node, String space, String key, String value) {

@@ -93,7 +93,8 @@ public final class ClusterBuilder {
     }
 
     private List<ObjectNode> files() throws IOException {
-
+        // Consecutive, so that each node's port offset equals its number.
+        int firstClientPort = FreePorts.take(regions.size());
         List<ObjectNode> files = new ArrayList<>();
         ArrayNode members = TestCluster.YAML.createArrayNode();
         for (int node = 0; node < regions.size(); node++) {
@@ -102,7 +103,7 @@ public final class ClusterBuilder {
                     .put("id", id(node))
                     .put("region", regions.get(node))
                     .put("data", id(node));
-            assignPorts(file, components);
+            assignPorts(file, components, firstClientPort + node);
             file = TestCluster.YAML.readerForUpdating(file).readValue(settings);
             addMember(members, file);
             files.add(file);
@@ -111,13 +112,13 @@ public final class ClusterBuilder {
         return files;
     }
 
-    static void assignPorts(ObjectNode file, List<Component<?>> components) {
+    static void assignPorts(ObjectNode file, List<Component<?>> components, int clientPort) {
         for (String section : List.of("peer", "metrics")) {
             file.withObjectProperty(section).put("listen", LOOPBACK + FreePorts.take(1));
         }
         for (Component<?> component : components) {
             if (component.name().equals("client")) {
-                file.withObjectProperty("client").put("listen", LOOPBACK + FreePorts.take(1));
+                file.withObjectProperty("client").put("listen", LOOPBACK + clientPort);
             }
             component
                     .ports()

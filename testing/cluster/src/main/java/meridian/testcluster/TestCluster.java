@@ -38,6 +38,7 @@ import meridian.net.NettyTransport;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.testkit.FreePorts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -267,7 +268,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             ObjectNode file = (ObjectNode) YAML.readTree(Machine.disk().read(configFile(template)));
             file.withObjectProperty("node").put("id", ClusterBuilder.id(node)).put("data", ClusterBuilder.id(node));
-            ClusterBuilder.assignPorts(file, components);
+            ClusterBuilder.assignPorts(file, components, FreePorts.take(1));
             ClusterBuilder.addMember(file.withArray("/cluster/members"), file);
             files.add(home.resolve(DATA).resolve(ClusterBuilder.id(node) + ".yaml"));
             Machine.disk().replace(configFile(node), YAML.writeValueAsBytes(file));

@@ -23,9 +23,9 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** Returns the first of so many consecutive ports. */
+    /** Returns the first of so many consecutive ports. A later call may return lower ones. */
     public static synchronized int take(int count) {
-        if (count >= BLOCK) {
+        if (count < 1 || count >= BLOCK) {
             throw new IllegalArgumentException("Cannot take " + count + " ports; a block has " + (BLOCK - 1));
         }
         while (true) {
