@@ -5,22 +5,31 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.KeyValue;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.command.Text;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "del",
         description = "Deletes keys and prints their count.",
         footer = {"", "Examples:", "  meridian kv del greeting", "  meridian kv del users/ --prefix"})
 final class DelCommand implements Callable<Integer> {
+    /** It exceeds the default of {@code store.requests.delete-timeout}. */
+    private static final Duration RANGE_TIMEOUT = Duration.ofMinutes(15);
+
     @Mixin
     private final Remote remote;
 
@@ -32,6 +41,9 @@ final class DelCommand implements Callable<Integer> {
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     private final Screen screen;
 
@@ -47,12 +59,22 @@ final class DelCommand implements Callable<Integer> {
                 .setRangeEnd(selection.end())
                 .setPrevKv(previous)
                 .build();
-        DeleteRangeResponse response = remote.with(session -> session.keys().deleteRange(request));
+        DeleteRangeResponse response =
+                remote.with(session -> withTimeoutFor(request, session).keys().deleteRange(request));
         switch (output) {
             case json -> screen.json(json(response));
             case text -> print(response);
         }
         return ExitCode.OK;
+    }
+
+    /** Deleting millions of keys takes minutes, so a range has no short timeout unless the user gives one. */
+    private ClusterConnection withTimeoutFor(DeleteRangeRequest request, ClusterConnection session) {
+        boolean isGiven =
+                Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
+        return isGiven || request.getRangeEnd().isEmpty()
+                ? session
+                : new ClusterConnection(session.channel(), RANGE_TIMEOUT);
     }
 
     private void print(DeleteRangeResponse response) {

@@ -127,6 +127,7 @@ final class WatchCommand implements Callable<Integer> {
 
         private String reason(WatchResponse response) {
             return response.getCompactRevision() > 0
+                            && !response.getCancelReason().startsWith("meridian: ")
                     ? "The history before revision " + response.getCompactRevision()
                             + " has been compacted: start there."
                     : "The node canceled the watch: " + response.getCancelReason();

@@ -166,6 +166,7 @@ class NodeConfigTest {
                     bytes-max: 3MiB
                     outstanding-max: 22
                     timeout: 1s
+                    delete-timeout: 11m
                     backoff-min: 2ms
                     backoff-max: 3ms
                   reads: {threads: 23, waiting-max: 24}
@@ -545,6 +546,7 @@ class NodeConfigTest {
                                                 3 << 20,
                                                 22,
                                                 Duration.ofSeconds(1),
+                                                Duration.ofMinutes(11),
                                                 Duration.ofMillis(2),
                                                 Duration.ofMillis(3)),
                                         new StoreConfig.Reads(23, 24),

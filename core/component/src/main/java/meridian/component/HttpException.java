@@ -65,6 +65,8 @@ public final class HttpException extends RuntimeException {
             case StoreError.Compacted(long revision) ->
                 new HttpException(
                         GONE, "That revision has been compacted: history starts at revision " + revision + ".");
+            case StoreError.TooManyEvents(long revision, var _) ->
+                new HttpException(GONE, "Revision " + revision + " changed too many keys to show.");
             case StoreError.TooManyRequests(var limit) ->
                 new HttpException(TOO_MANY, "The node is overloaded (" + limit.name() + "): try again.");
             case StoreError.NoSpace(long used, long quota) ->

@@ -70,6 +70,6 @@ public record SpacesConfig(
     }
 
     StorageConfig storage(Encryption encryption) {
-        return new StorageConfig(memory / 2, memory * 3 / 8, memory / 8, 2, encryption);
+        return new StorageConfig(memory / 2, memory * 3 / 8, memory / 8, 2).with(encryption);
     }
 }

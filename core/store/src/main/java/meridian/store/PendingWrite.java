@@ -1,5 +1,6 @@
 package meridian.store;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
@@ -7,6 +8,8 @@ import meridian.base.Outcome.Refusal;
 import meridian.base.Urgency;
 import meridian.store.state.CommandResult;
 import meridian.store.state.ResultCodec;
+import meridian.store.state.StoreCodec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One write, from the first attempt to its outcome: waiting for an attempt, in flight, or finished. It records whether
@@ -23,6 +26,8 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     private boolean inFlight;
     private boolean doubtful;
     private boolean ended;
+    private long doubtedNanos;
+    private @Nullable Boolean bulk;
 
     PendingWrite(Bytes body, ResultCodec.Of<T> codec, Urgency urgency, long deadlineNanos) {
         this.body = body;
@@ -50,6 +55,20 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
 
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
+    }
+
+    /**
+     * Whether an overdue write keeps waiting, because it may delete many keys and a leader may still be applying it. That is so while an
+     * attempt is in flight, or has recently ended with an unknown outcome. Without a leader, attempts are refused instead.
+     */
+    synchronized boolean mayBeDeleting(long nowNanos, StoreConfig.Requests limits) {
+        if (bulk == null) {
+            bulk = StoreCodec.decode(body).isBulkDelete();
+        }
+        Duration elapsed = limits.timeout().plusNanos(nowNanos - deadlineNanos);
+        boolean accepted = inFlight
+                || (doubtful && nowNanos - doubtedNanos < limits.timeout().toNanos());
+        return bulk && accepted && elapsed.compareTo(limits.deleteTimeout()) < 0;
     }
 
     CommandResult<T> decode(Bytes response) {
@@ -85,8 +104,9 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
      *
      * @param certain whether this attempt is known not to have been applied
      */
-    synchronized boolean failed(boolean certain) {
+    synchronized boolean failed(boolean certain, long nowNanos) {
         inFlight = false;
+        doubtedNanos = certain ? doubtedNanos : nowNanos;
         doubtful |= !certain;
         return !ended;
     }

@@ -42,6 +42,7 @@ public record StoreConfig(
             int bytesMax,
             int outstandingMax,
             Duration timeout,
+            Duration deleteTimeout,
             Duration backoffMin,
             Duration backoffMax) {
         /** As many results as the state machine keeps for one session. */
@@ -60,6 +61,11 @@ public record StoreConfig(
                     fields.value(
                             "outstanding-max", Kinds.COUNT, "50000", "Maximum pending writes of this node's clients."),
                     fields.value("timeout", Kinds.PERIOD, "7s", "How long a write is retried before it fails."),
+                    fields.value(
+                            "delete-timeout",
+                            Kinds.PERIOD,
+                            "10m",
+                            "How long a range delete or a lease's revocation may take while its group has a leader."),
                     fields.value(
                             "backoff-min",
                             Kinds.PERIOD,
@@ -87,7 +93,8 @@ public record StoreConfig(
         }
 
         public Requests withBackoff(Duration min, Duration max) {
-            return new Requests(operationsMax, operationsTotalMax, bytesMax, outstandingMax, timeout, min, max);
+            return new Requests(
+                    operationsMax, operationsTotalMax, bytesMax, outstandingMax, timeout, deleteTimeout, min, max);
         }
 
         Limit pending() {
@@ -156,13 +163,13 @@ public record StoreConfig(
                             "Events buffered in memory for one watcher; a slower one reads the history instead."),
                     fields.value("queue-bytes-max", Kinds.SIZE, "1MiB", "Size of their keys and values."),
                     fields.value(
-                            "queued-bytes-max", Kinds.BYTES, "256MiB", "Total bytes of all watchers' buffered events."),
+                            "queued-bytes-max", Kinds.MEMORY, "10%", "Total bytes of all watchers' buffered events."),
                     fields.value(
                             "backlog-events-max",
                             Kinds.COUNT,
                             "100000",
                             "Events that were applied but not yet dispatched to the watchers."),
-                    fields.value("backlog-bytes-max", Kinds.BYTES, "64MiB", "Size of their keys and values."));
+                    fields.value("backlog-bytes-max", Kinds.MEMORY, "3%", "Size of their keys and values."));
         }
 
         public Limit watchers() {

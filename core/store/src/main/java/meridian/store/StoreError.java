@@ -1,6 +1,8 @@
 package meridian.store;
 
+import java.util.List;
 import meridian.access.AccessProblem;
+import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.store.state.FeatureLevel;
 
@@ -8,6 +10,25 @@ import meridian.store.state.FeatureLevel;
 public sealed interface StoreError {
     /** The requested revision has been compacted. */
     record Compacted(long compactedRevision) implements StoreError {}
+
+    /**
+     * One revision changes more keys of a watched range than a node holds in memory for a watcher. All earlier events have been delivered.
+     *
+     * @param middle divides the range into two parts that each have fewer of these events
+     */
+    record TooManyEvents(long revision, Bytes middle) implements StoreError {
+        /** The most that the events of one revision may take for one watcher, by {@link WatchEvent#bytes}. */
+        public static final long BYTES_MAX = 16L << 20;
+
+        /** @param events some of the events of the revision */
+        public static TooManyEvents of(List<WatchEvent> events) {
+            List<Bytes> keys = events.stream()
+                    .map(event -> event.keyValue().key())
+                    .sorted()
+                    .toList();
+            return new TooManyEvents(events.getFirst().revision(), keys.get(keys.size() / 2));
+        }
+    }
 
     record FutureRevision(long requested, long current) implements StoreError {}
 

@@ -37,7 +37,7 @@ public final class Submitter implements AutoCloseable {
     private final Threads threads;
     private final Backoff backoff;
     private final Limit limit;
-    private final long timeoutNanos;
+    private final StoreConfig.Requests limits;
     private final PendingWrites pending;
     private final DedupSessionOpener sessions;
     private final OnDemandTimer sweeper;
@@ -56,7 +56,7 @@ public final class Submitter implements AutoCloseable {
         this.threads = threads;
         this.backoff = new Backoff(limits.backoffMin(), limits.backoffMax(), randomness);
         this.limit = limits.pending();
-        this.timeoutNanos = limits.timeout().toNanos();
+        this.limits = limits;
         this.pending = new PendingWrites(limit);
         this.sessions = new DedupSessionOpener(log, threads, backoff, randomness, this::send);
         this.sweeper = new OnDemandTimer(task -> threads.later(SWEEP, task), this::sweep);
@@ -68,7 +68,8 @@ public final class Submitter implements AutoCloseable {
     }
 
     public <T> CompletableFuture<Reply<T>> submit(Bytes body, ResultCodec.Of<T> codec, Urgency urgency) {
-        PendingWrite<T> write = new PendingWrite<>(body, codec, urgency, ticker.nanos() + timeoutNanos);
+        PendingWrite<T> write = new PendingWrite<>(
+                body, codec, urgency, ticker.nanos() + limits.timeout().toNanos());
         if (closed) {
             return CompletableFuture.completedFuture(stopped());
         }
@@ -137,7 +138,7 @@ public final class Submitter implements AutoCloseable {
     }
 
     private void sessionExpired(PendingWrite<?> write) {
-        if (!write.failed(true)) {
+        if (!write.failed(true, ticker.nanos())) {
             return;
         }
         sessions.expired(write.session());
@@ -149,20 +150,20 @@ public final class Submitter implements AutoCloseable {
     }
 
     private void failed(PendingWrite<?> write, boolean certain, String message) {
-        if (write.failed(certain)) {
+        if (write.failed(certain, ticker.nanos())) {
             again(write, message);
         }
     }
 
     private void refuse(PendingWrite<?> write, Refusal refusal, String message) {
-        write.failed(true);
+        write.failed(true, ticker.nanos());
         abort(write, refusal, message);
     }
 
     private void again(PendingWrite<?> write, String message) {
         if (closed) {
             abort(write, Refusal.STOPPED, "the node is stopping");
-        } else if (write.isOverdue(ticker.nanos())) {
+        } else if (write.isOverdue(ticker.nanos()) && !write.mayBeDeleting(ticker.nanos(), limits)) {
             abort(write, Refusal.NO_LEADER, message);
         } else {
             threads.later(backoff.pause(write.attempts()), () -> attempt(write));
@@ -203,7 +204,9 @@ public final class Submitter implements AutoCloseable {
     /** Times out overdue writes, including attempts that the log never completes. Returns whether writes remain. */
     private boolean sweep() {
         for (PendingWrite<?> write : pending.overdue(ticker.nanos())) {
-            abort(write, Refusal.NO_LEADER, "no outcome in " + Duration.ofNanos(timeoutNanos));
+            if (!write.mayBeDeleting(ticker.nanos(), limits)) {
+                abort(write, Refusal.NO_LEADER, "no outcome in " + limits.timeout());
+            }
         }
         return !closed && pending.count() > 0;
     }

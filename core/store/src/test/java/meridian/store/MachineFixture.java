@@ -30,8 +30,12 @@ public final class MachineFixture implements AutoCloseable {
     private long clock = 1_000;
 
     public MachineFixture(Path folder) {
+        this(folder, SMALL);
+    }
+
+    public MachineFixture(Path folder, StorageConfig storage) {
         this.folder = folder;
-        this.machine = StoreMachine.open(folder, SMALL, Machine.disk());
+        this.machine = StoreMachine.open(folder, storage, Machine.disk());
     }
 
     public StoreMachine machine() {

@@ -15,6 +15,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.raft.Command;
 import meridian.store.state.RangeReader;
+import meridian.store.state.ResponseLimit;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -44,7 +45,7 @@ class ResponseSizeTest {
     @Test
     void oversized_responses_are_refused_before_anything_changes() {
         long before = store.put("large", "x".repeat(1 << 20));
-        int tooMany = (int) (RangeReader.RESPONSE_BYTES_MAX >> 20);
+        int tooMany = (int) (ResponseLimit.ENTRY_BYTES_MAX >> 20);
         Operation read = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("large"))));
         Operation delete = new Operation.Delete(KeyRange.single(bytes("large")), true);
         Operation readsWhatWasPut = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("new"))));
@@ -114,7 +115,7 @@ class ResponseSizeTest {
     void responses_are_refused_once_their_total_exceeds_the_budget() {
         store.put("large", "x".repeat(1 << 20));
         Operation read = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("large"))));
-        int half = (int) (RangeReader.RESPONSE_BYTES_MAX >> 21);
+        int half = (int) (ResponseLimit.ENTRY_BYTES_MAX >> 21);
         Command large = command(putting(bytes("1"), half + 1, read));
         Command small = command(Transaction.of(Operation.Put.of(bytes("k"), bytes("1"))));
 

@@ -12,7 +12,14 @@ class StoreConfigTest {
     @Test
     void all_errors_of_a_section_are_reported_together() {
         assertThatThrownBy(() -> new StoreConfig.Requests(
-                        3, 2, 1, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1)))
+                        3,
+                        2,
+                        1,
+                        1_000_000,
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(1),
+                        Duration.ofSeconds(2),
+                        Duration.ofSeconds(1)))
                 .hasMessageContaining("store.requests.operations-total-max is 2")
                 .hasMessageContaining("store.requests.outstanding-max is 1000000")
                 .hasMessageContaining("lower the first or raise the second");

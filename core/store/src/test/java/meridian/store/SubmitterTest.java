@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import meridian.base.KeyRange;
 import meridian.base.Outcome.Refusal;
 import meridian.raft.Command;
 import meridian.store.state.CommandResult;
@@ -17,7 +18,14 @@ import org.junit.jupiter.api.Test;
 class SubmitterTest {
     private static final long SESSION = 77;
     private static final StoreConfig.Requests LIMITS = new StoreConfig.Requests(
-            128, 10_000, 1_000, 3, Duration.ofSeconds(7), Duration.ofMillis(10), Duration.ofMillis(250));
+            128,
+            10_000,
+            1_000,
+            3,
+            Duration.ofSeconds(7),
+            Duration.ofMinutes(1),
+            Duration.ofMillis(10),
+            Duration.ofMillis(250));
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
     private final Simulation simulation = new Simulation(1);
@@ -211,6 +219,42 @@ class SubmitterTest {
         assertThat(waiting.join()).isInstanceOf(Reply.NotApplied.class);
         assertThat(write().join()).isInstanceOf(Reply.NotApplied.class);
         assertThat(replicator.last().body()).isEqualTo(new StoreCommand.CloseSession(SESSION));
+    }
+
+    @Test
+    void a_range_delete_waits_while_a_leader_may_be_applying_it() {
+        open();
+        CompletableFuture<Reply<Long>> delete = deleteRange();
+        for (int second = 0; second < 20; second++) {
+            replicator.last().unknown();
+            simulation.runFor(Duration.ofSeconds(1));
+        }
+        simulation.runFor(Duration.ofSeconds(20));
+        replicator.last().done(5);
+        assertThat(delete).isCompletedWithValueMatching(SubmitterTest::isApplied);
+    }
+
+    @Test
+    void a_range_delete_without_a_leader_has_the_ordinary_timeout() {
+        open();
+        CompletableFuture<Reply<Long>> delete = deleteRange();
+        replicator.last().unknown();
+        refuseUntilDone(delete, Refusal.NO_LEADER);
+        assertThat(simulation.now()).isLessThan(Duration.ofSeconds(8));
+        assertThat(delete.join()).isInstanceOf(Reply.Unknown.class);
+    }
+
+    @Test
+    void a_range_delete_ends_as_unknown_at_its_own_timeout() {
+        open();
+        CompletableFuture<Reply<Long>> delete = deleteRange();
+        simulation.runFor(Duration.ofSeconds(61));
+        assertThat(delete).isCompletedWithValueMatching(Reply.Unknown.class::isInstance);
+    }
+
+    private CompletableFuture<Reply<Long>> deleteRange() {
+        StoreCommand command = new StoreCommand.Transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false)));
+        return submitter.submit(StoreCodec.encode(command), ResultCodec.NUMBER);
     }
 
     private void open() {

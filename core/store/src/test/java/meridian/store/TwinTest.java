@@ -19,6 +19,8 @@ import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
 import meridian.raft.StateMachine;
+import meridian.store.rocks.MemoryBudget;
+import meridian.store.rocks.StorageConfig;
 import meridian.store.state.CommandResult;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
@@ -43,8 +45,18 @@ class TwinTest {
 
     @Test
     void the_machine_matches_its_twin() {
-        Seeds.forEach(Seeds.of(2), seed -> {
-            try (Run run = new Run(temporary.resolve("seed" + seed), new SeededRandomness(seed))) {
+        compare(2, MachineFixture.SMALL);
+    }
+
+    /** A step ends after about four changes. */
+    @Test
+    void writing_entries_in_steps_changes_no_result() {
+        compare(1, MachineFixture.SMALL.with(new MemoryBudget(0, 2500)));
+    }
+
+    private void compare(int seeds, StorageConfig storage) {
+        Seeds.forEach(Seeds.of(seeds), seed -> {
+            try (Run run = new Run(temporary.resolve("seed" + seed), new SeededRandomness(seed), storage)) {
                 for (int i = 0; i < ENTRIES; i++) {
                     run.step();
                 }
@@ -57,6 +69,7 @@ class TwinTest {
 
     private static final class Run implements AutoCloseable {
         private final Path folder;
+        private final StorageConfig storage;
         private final SeededRandomness randomness;
         private final Twin twin = new Twin();
         private final RandomCommands random;
@@ -72,16 +85,17 @@ class TwinTest {
         private long term = 1;
         private long clock = 100;
 
-        Run(Path folder, SeededRandomness randomness) {
+        Run(Path folder, SeededRandomness randomness, StorageConfig storage) {
             this.folder = folder;
             this.randomness = randomness;
             this.random = new RandomCommands(randomness, twin);
+            this.storage = storage;
             this.machine = open(nextFolder());
-            this.single = open(folder.resolve("single"));
+            this.single = StoreMachine.open(folder.resolve("single"), MachineFixture.SMALL, Machine.disk());
         }
 
-        private static StoreMachine open(Path folder) {
-            return StoreMachine.open(folder, MachineFixture.SMALL, Machine.disk());
+        private StoreMachine open(Path state) {
+            return StoreMachine.open(state, storage, Machine.disk());
         }
 
         private Path nextFolder() {
@@ -213,7 +227,8 @@ class TwinTest {
                 assertThat(view.size()).isEqualTo(twin.size());
                 assertThat(view.leases()).isEqualTo(twin.leases());
                 twin.leases()
-                        .forEach(lease -> assertThat(view.leaseKeys(lease.id())).isEqualTo(twin.leaseKeys(lease.id())));
+                        .forEach(lease ->
+                                assertThat(value(view.leaseKeys(lease.id()))).isEqualTo(twin.leaseKeys(lease.id())));
                 for (int i = 0; i < 5; i++) {
                     RangeQuery query = random.query();
                     assertThat(withoutHeader(view.read(query)))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -101,7 +102,8 @@ class WatchHubSimulationTest {
                 follow();
             }
             List<WatchEvent> entry = new EventFilter(true, true, withPrevious).apply(writeEntry());
-            hub.applied(new AppliedListener.Changes(history.revision(), 1, entry, withPrevious, List.of(), List.of()));
+            hub.applied(new AppliedListener.Changes(
+                    history.revision(), 1, Optional.of(entry), withPrevious, List.of(), List.of()));
         }
 
         private void compact() {

@@ -130,6 +130,10 @@ public final class EtcdErrors {
     public static Status of(StoreError error) {
         return switch (error) {
             case StoreError.Compacted _ -> COMPACTED;
+            case StoreError.TooManyEvents(long revision, var _) ->
+                Status.OUT_OF_RANGE.withDescription(
+                        "meridian: revision " + revision
+                                + " changed too many of the watched keys to send: read them again, and watch from a later revision");
             case StoreError.FutureRevision _ -> FUTURE_REVISION;
             case StoreError.LeaseNotFound _ -> LEASE_NOT_FOUND;
             case StoreError.LeaseExists _ -> LEASE_EXISTS;

@@ -61,7 +61,9 @@ final class KeyAccess {
         FeedStore.Page page = new LocalFeedStore(store(input.space(), caller))
                 .read(new FeedStore.Query(
                         input.space(),
-                        from == null ? FeedStore.Kind.WATCH_ALL : FeedStore.Kind.BY_KEY,
+                        from == null
+                                ? FeedStore.Kind.WATCH_ALL
+                                : query.isSnapshot() ? FeedStore.Kind.BY_KEY : FeedStore.Kind.IN_REVISION,
                         from == null || !all.contains(from) ? all : new KeyRange(from, all.end()),
                         query.revision()));
         return new WorkerApi.KeyPage(
@@ -69,7 +71,8 @@ final class KeyAccess {
                         .map(each -> new WorkerApi.KeyChange(each.key(), each.value(), each.revision()))
                         .toList(),
                 page.revision(),
-                page.incomplete());
+                page.incomplete(),
+                page.isNextLarge());
     }
 
     /** Returns why an entry can never be written, or an empty string. */

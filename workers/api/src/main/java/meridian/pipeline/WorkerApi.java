@@ -134,12 +134,18 @@ public final class WorkerApi {
     /** @param tables rows by part, beginning with the names of the columns */
     public record Preview(Map<String, List<List<String>>> tables) {}
 
-    /** @param from the first key of a snapshot's page; null for the changes after the revision */
+    /**
+     * @param from the first key of a page; null for the changes after the revision
+     * @param isSnapshot whether the page has the keys at the revision, rather than the changes in it
+     */
     public record KeyQuery(
-            String source, long revision, @Nullable Bytes from) {}
+            String source, long revision, @Nullable Bytes from, boolean isSnapshot) {}
 
-    /** @param incomplete whether the snapshot has more keys, or the changes have been compacted */
-    public record KeyPage(List<KeyChange> changes, long revision, boolean incomplete) {}
+    /**
+     * @param incomplete whether there are more pages, or the changes after the revision have been compacted
+     * @param isNextLarge whether the next revision has so many changes that they must be read in pages
+     */
+    public record KeyPage(List<KeyChange> changes, long revision, boolean incomplete, boolean isNextLarge) {}
 
     public record KeyChange(Bytes key, @Nullable Bytes value, long revision) {}
 

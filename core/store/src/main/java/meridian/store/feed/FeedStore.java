@@ -22,6 +22,8 @@ public interface FeedStore {
         BY_KEY,
         /** The keys of the range that were written first, in whole revisions. */
         BY_REVISION,
+        /** The changes of the first keys of the range in exactly this revision, in key order. */
+        IN_REVISION,
         /** The next puts after the revision. It waits some seconds for one. */
         WATCH_PUTS,
         /** The same with deletions. */
@@ -38,6 +40,12 @@ public interface FeedStore {
     /**
      * @param revision that the page reaches
      * @param incomplete for a read, whether there are more keys; for a watch, whether the changes have been compacted
+     * @param isNextLarge for a watch, whether the next revision has too many changes for a page, and must be read with {@link
+     *     Kind#IN_REVISION}
      */
-    record Page(List<Change> changes, long revision, boolean incomplete) {}
+    record Page(List<Change> changes, long revision, boolean incomplete, boolean isNextLarge) {
+        public Page(List<Change> changes, long revision, boolean incomplete) {
+            this(changes, revision, incomplete, false);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package meridian.store.feed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +25,7 @@ import meridian.store.Transaction;
 import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
+import org.jspecify.annotations.Nullable;
 
 /** The node's side of the feeds of one space. It is stateless, so the child process may exit at any time. */
 public record LocalFeedStore(Store store) implements FeedStore {
@@ -37,6 +39,7 @@ public record LocalFeedStore(Store store) implements FeedStore {
         return switch (query.kind()) {
             case BY_KEY -> readByKey(query.range(), query.revision());
             case BY_REVISION -> readByRevision(query.range());
+            case IN_REVISION -> readInRevision(query.range(), query.revision());
             case WATCH_PUTS -> watch(query.range(), query.revision(), false);
             case WATCH_ALL -> watch(query.range(), query.revision(), true);
         };
@@ -89,26 +92,61 @@ public record LocalFeedStore(Store store) implements FeedStore {
     }
 
     private Page watch(KeyRange range, long revision, boolean withDeletes) throws InterruptedException {
+        Polled polled = poll(new WatchQuery(range, revision + 1, true, withDeletes, false), false);
+        return switch (polled.ending) {
+            case null ->
+                new Page(
+                        polled.batch.events().stream()
+                                .map(LocalFeedStore::change)
+                                .toList(),
+                        Math.max(revision, polled.batch.revision()),
+                        false);
+            case StoreError.TooManyEvents(long large, var _)
+            when withDeletes -> new Page(List.of(), large - 1, false, true);
+            case StoreError.Compacted _, StoreError.TooManyEvents _ -> new Page(List.of(), revision, true);
+            default -> throw new IllegalStateException("The watch has ended: " + polled.ending);
+        };
+    }
+
+    /** Narrows the range until its events fit into one watch. */
+    private Page readInRevision(KeyRange range, long revision) throws InterruptedException {
+        KeyRange part = range;
+        Polled polled = poll(new WatchQuery(part, revision, true, true, false), true);
+        while (polled.ending instanceof StoreError.TooManyEvents(long large, Bytes middle) && large == revision) {
+            part = new KeyRange(part.start(), middle);
+            polled = poll(new WatchQuery(part, revision, true, true, false), true);
+        }
+        if (polled.batch.revision() < revision) {
+            throw new IllegalStateException("Revision " + revision + " cannot be read: " + polled.ending);
+        }
+        List<Change> changes = polled.batch.events().stream()
+                .filter(event -> event.revision() == revision)
+                .map(LocalFeedStore::change)
+                .sorted(Comparator.comparing(Change::key))
+                .toList();
+        return new Page(changes, revision, !part.equals(range));
+    }
+
+    /** @param ending why the watcher has ended, if it had no events */
+    private record Polled(Watcher.Batch batch, @Nullable StoreError ending) {}
+
+    /** @param onlyStart whether to return when the start revision turns out to have no events, instead of waiting for later ones */
+    private Polled poll(WatchQuery query, boolean onlyStart) throws InterruptedException {
         Semaphore ready = new Semaphore(0);
-        try (Watcher watcher =
-                store.watch(new WatchQuery(range, revision + 1, true, withDeletes, false), _ -> ready.release())) {
+        try (Watcher watcher = store.watch(query, _ -> ready.release())) {
+            if (onlyStart) {
+                watcher.sync();
+            }
             Watcher.Batch batch = watcher.poll(PAGE_BYTES);
             boolean signalled = true;
-            while (signalled && batch.events().isEmpty() && watcher.ending().isEmpty()) {
+            while (signalled
+                    && batch.events().isEmpty()
+                    && watcher.ending().isEmpty()
+                    && !(onlyStart && batch.revision() >= query.startRevision())) {
                 signalled = ready.tryAcquire(WATCH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 batch = watcher.poll(PAGE_BYTES);
             }
-            if (batch.events().isEmpty() && watcher.ending().isPresent()) {
-                if (watcher.ending().get() instanceof StoreError.Compacted) {
-                    return new Page(List.of(), revision, true);
-                }
-                throw new IllegalStateException(
-                        "The watch has ended: " + watcher.ending().get());
-            }
-            return new Page(
-                    batch.events().stream().map(LocalFeedStore::change).toList(),
-                    Math.max(revision, batch.revision()),
-                    false);
+            return new Polled(batch, batch.events().isEmpty() ? watcher.ending().orElse(null) : null);
         }
     }
 

@@ -170,7 +170,8 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Responder,
         if (closed || current == null) {
             return false;
         }
-        if (lastTick.compareTo(config.tick().plus(STANDSTILL)) > 0) {
+        // No renewal can be confirmed while a large entry is applied, so that time does not count either.
+        if (lastTick.compareTo(config.tick().plus(STANDSTILL)) > 0 || machine.isApplyingLargeEntry()) {
             current.delay(lastTick);
         }
         List<Long> due = current.takeDue(now, config.expiriesPerTick());

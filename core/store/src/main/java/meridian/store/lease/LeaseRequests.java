@@ -2,7 +2,6 @@ package meridian.store.lease;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -97,18 +96,17 @@ public final class LeaseRequests implements AutoCloseable {
 
     private static Reply<Found> found(View view, Caller caller, long id, boolean withKeys) {
         StoreAuthorizer authorizer = view.authorizer(caller);
-        Optional<StoreError> refusal = withKeys ? authorizer.reading(view.leaseKeys(id)) : Optional.empty();
-        return authorizer
-                .login()
-                .or(() -> refusal)
-                .<Reply<Found>>map(Reply.Refused::new)
-                .orElseGet(() -> found(view, id, withKeys));
+        return Reply.unless(authorizer.login(), () -> {
+            Reply<List<Bytes>> keys = withKeys ? view.leaseKeys(id) : new Reply.Done<>(List.of(), Reader.header(view));
+            return keys instanceof Reply.Done<List<Bytes>> done
+                    ? Reply.unless(authorizer.reading(done.value()), () -> found(view, id, done.value()))
+                    : keys.failure();
+        });
     }
 
-    private static Reply<Found> found(View view, long id, boolean withKeys) {
+    private static Reply<Found> found(View view, long id, List<Bytes> keys) {
         return view.lease(id)
-                .<Reply<Found>>map(lease -> new Reply.Done<>(
-                        new Found(lease, withKeys ? view.leaseKeys(id) : List.of()), Reader.header(view)))
+                .<Reply<Found>>map(lease -> new Reply.Done<>(new Found(lease, keys), Reader.header(view)))
                 .orElseGet(() -> new Reply.Refused<>(new StoreError.LeaseNotFound(id)));
     }
 

@@ -64,6 +64,18 @@ public final class BatchBuilder {
         string(to, NOTHING);
     }
 
+    /** Returns the size of the rows in bytes. */
+    public int length() {
+        return length;
+    }
+
+    /** Removes all rows and releases their memory. */
+    public void clear() {
+        array = new byte[HEADER_LENGTH];
+        length = HEADER_LENGTH;
+        count = 0;
+    }
+
     int count() {
         return count;
     }

@@ -38,6 +38,7 @@ public final class Database {
     private final int[] familyIds;
     private final long recentRowsBytes;
     private final Encryption encryption;
+    private final MemoryBudget heap;
     private final WriteOptions withoutLog = new WriteOptions().setDisableWAL(true);
     private final CompactRangeOptions compaction = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
@@ -60,6 +61,7 @@ public final class Database {
         this.familyIds = families.stream().mapToInt(ColumnFamilyHandle::getID).toArray();
         this.recentRowsBytes = config.recentRowsBytes();
         this.encryption = config.encryption();
+        this.heap = config.heap();
         this.whenClosed = whenClosed;
     }
 
@@ -123,6 +125,10 @@ public final class Database {
         compaction.close();
         tuning.close();
         whenClosed.run();
+    }
+
+    public MemoryBudget heap() {
+        return heap;
     }
 
     public Path folder() {

@@ -50,15 +50,16 @@ public final class LeaseRows {
         return leases;
     }
 
-    /** The keys attached to the lease, in order. */
-    public static List<Bytes> keys(Stored stored, long id) {
-        byte[] prefix = attachedKey(id, Bytes.EMPTY);
-        KeyRange range = KeyRange.prefix(Bytes.wrap(prefix));
+    /** Returns the first keys that are attached to the lease, in order, from {@code start} on. The last one reaches {@code bytesMax}. */
+    public static List<Bytes> keys(Stored stored, long id, Bytes start, long bytesMax) {
+        KeyRange range = KeyRange.prefix(Bytes.wrap(attachedKey(id, Bytes.EMPTY)));
         List<Bytes> keys = new ArrayList<>();
-        try (Scan scan = stored.scan(ColumnFamily.LEASES, prefix, range.end().array())) {
-            for (; scan.isValid(); scan.next()) {
+        try (Scan scan = stored.scan(
+                ColumnFamily.LEASES, attachedKey(id, start), range.end().array())) {
+            for (long bytes = 0; scan.isValid() && bytes < bytesMax; scan.next()) {
                 byte[] row = scan.key();
                 keys.add(Bytes.wrap(Arrays.copyOfRange(row, PREFIX_LENGTH, row.length)));
+                bytes += row.length;
             }
         }
         return keys;

@@ -1,5 +1,6 @@
 package meridian.store.rocks;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import meridian.base.ByteReader;
 import meridian.base.ByteReader.Malformed;
@@ -146,7 +147,11 @@ public final class Rows {
         return new ByteReader(rowKey).u64();
     }
 
-    /** The part of a {@link ColumnFamily#CHANGES} row before the value. */
+    public static int changeSequence(byte[] rowKey) {
+        return ByteBuffer.wrap(rowKey).getInt(REVISION_LENGTH);
+    }
+
+    /** Returns the part of a {@link ColumnFamily#CHANGES} row before the value. A deletion has {@code sortedBefore} in place of a version. */
     public static byte[] changeHead(Change change) {
         KeyValue keyValue = change.keyValue();
         return new ByteWriter(48 + keyValue.key().length())
@@ -155,7 +160,7 @@ public final class Rows {
                 .varint(change.previousSequence())
                 .varint(change.deadBytes())
                 .varint(keyValue.createRevision())
-                .varint(keyValue.version())
+                .varint(change.kind() == WatchEvent.Kind.DELETE ? change.sortedBefore() : keyValue.version())
                 .varint(keyValue.lease())
                 .bytes(keyValue.key())
                 .toArray();
@@ -168,12 +173,14 @@ public final class Rows {
         int previousSequence = (int) reader.varint();
         long deadBytes = reader.varint();
         long create = reader.varint();
-        long version = reader.varint();
+        long number = reader.varint();
+        long version = kind == WatchEvent.Kind.PUT ? number : 0;
+        int sortedBefore = kind == WatchEvent.Kind.DELETE ? (int) number : 0;
         long lease = reader.varint();
         Bytes key = reader.bytes();
         Bytes value = Bytes.wrap(Arrays.copyOfRange(row, reader.position(), row.length));
         KeyValue keyValue = new KeyValue(key, value, create, changeRevision(rowKey), version, lease);
-        return new Change(kind, keyValue, previousRevision, previousSequence, deadBytes);
+        return new Change(kind, keyValue, previousRevision, previousSequence, deadBytes, sortedBefore);
     }
 
     private static void putRevision(byte[] array, int offset, long revision) {
@@ -188,9 +195,15 @@ public final class Rows {
      * @param keyValue the key after the change, as in {@link WatchEvent}
      * @param previousRevision with {@code previousSequence}, locates the version that this change superseded; 0 if none
      * @param deadBytes the cumulative size of all versions superseded up to and including this change
+     * @param sortedBefore for a deletion, how many changes directly before it in its revision are in ascending key order with it
      */
     public record Change(
-            WatchEvent.Kind kind, KeyValue keyValue, long previousRevision, int previousSequence, long deadBytes) {
+            WatchEvent.Kind kind,
+            KeyValue keyValue,
+            long previousRevision,
+            int previousSequence,
+            long deadBytes,
+            int sortedBefore) {
         public boolean hasPrevious() {
             return previousRevision > 0;
         }

@@ -47,7 +47,7 @@ public final class Scan implements AutoCloseable {
     }
 
     /** Goes to the first row from {@code target} on. */
-    void seek(byte[] target) {
+    public void seek(byte[] target) {
         iterator.seek(target);
         poll();
     }

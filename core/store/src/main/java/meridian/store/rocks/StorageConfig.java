@@ -8,7 +8,12 @@ import meridian.server.config.Kinds;
 
 /** Storage and off-heap memory settings. None affects the result of a command, so nodes may differ. */
 public record StorageConfig(
-        long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs, Encryption encryption) {
+        long writeBufferBytes,
+        long blockCacheBytes,
+        long recentRowsBytes,
+        int backgroundJobs,
+        Encryption encryption,
+        MemoryBudget heap) {
     private static final long MEGABYTE = 1L << 20;
 
     /** For three nodes that share a small machine. */
@@ -45,11 +50,21 @@ public record StorageConfig(
 
     /** Without encryption. */
     public StorageConfig(long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs) {
-        this(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, Encryption.NONE);
+        this(
+                writeBufferBytes,
+                blockCacheBytes,
+                recentRowsBytes,
+                backgroundJobs,
+                Encryption.NONE,
+                MemoryBudget.OF_PROCESS);
     }
 
     public StorageConfig with(Encryption other) {
-        return new StorageConfig(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, other);
+        return new StorageConfig(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, other, heap);
+    }
+
+    public StorageConfig with(MemoryBudget other) {
+        return new StorageConfig(writeBufferBytes, blockCacheBytes, recentRowsBytes, backgroundJobs, encryption, other);
     }
 
     private static void atLeast(Checks checks, String name, long value, long least) {

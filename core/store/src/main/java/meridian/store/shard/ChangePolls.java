@@ -144,8 +144,10 @@ final class ChangePolls implements AppliedListener {
     @Override
     public void applied(Changes changes) {
         advance(() -> {
-            Set<Poll> concerned = new LinkedHashSet<>(machine.shard().sealed() ? waiting : eager);
+            Set<Poll> concerned = new LinkedHashSet<>(
+                    machine.shard().sealed() || changes.events().isEmpty() ? waiting : eager);
             changes.events()
+                    .orElse(List.of())
                     .forEach(event -> byKeys.forEachContaining(event.keyValue().key(), concerned::addAll));
             return concerned;
         });

@@ -80,7 +80,19 @@ public final class Recovery {
                 .thenApply(Recovery::emptyIfRetired);
         return Replies.then(
                 decision,
-                done -> router.client(group).submit(new ShardCommand.Resolve(id, done.value()), Urgency.AT_ONCE));
+                done -> (done.value().isPresent() ? afterTimeout() : CompletableFuture.completedFuture(true))
+                        .thenCompose(_ -> router.client(group)
+                                .submit(new ShardCommand.Resolve(id, done.value()), Urgency.AT_ONCE)));
+    }
+
+    /**
+     * If the anchor took long for its part, the coordinator has learned of the commit only now. It must resolve first, because only the
+     * first resolution returns the results for its client.
+     */
+    private CompletableFuture<Boolean> afterTimeout() {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        router.threads.later(TIMEOUT, () -> due.complete(true));
+        return due;
     }
 
     /** A sealed group still executes these commands, so the refusal means that it is retired, without locks or decisions. */

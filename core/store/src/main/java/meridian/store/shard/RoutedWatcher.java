@@ -15,10 +15,12 @@ import meridian.store.EventFilter;
 import meridian.store.Freshness;
 import meridian.store.Reply;
 import meridian.store.StoreError;
+import meridian.store.StoreError.TooManyEvents;
 import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 import meridian.store.watch.RefusedWatcher;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the changes of several groups by revision. Each has a cursor, which polls any replica up to its closed timestamp. Events are
@@ -26,7 +28,9 @@ import meridian.store.watch.RefusedWatcher;
  */
 final class RoutedWatcher implements Watcher {
     private static final int BUFFER_BYTES = 1 << 20;
-    private static final int EVENT_OVERHEAD_BYTES = 200;
+    /** The heap that the objects of an event take, beyond {@link WatchEvent#bytes}. */
+    private static final int EVENT_OVERHEAD_BYTES = 136;
+
     private static final Duration SLOW = Duration.ofSeconds(1);
     private static final Duration RETRY_MAX = Duration.ofMillis(500);
 
@@ -51,6 +55,9 @@ final class RoutedWatcher implements Watcher {
     private boolean snapshotting;
     private boolean closed;
     private Optional<StoreError> ending = Optional.empty();
+
+    /** The first revision that is known to have too many events. The watcher delivers all earlier ones, and then ends. */
+    private @Nullable TooManyEvents overflow;
 
     private static final class Cursor {
         private final Router.Piece piece;
@@ -160,7 +167,8 @@ final class RoutedWatcher implements Watcher {
             change.run();
             ready = cursors.isEmpty()
                     || wasSyncing != isSyncing()
-                    || next(complete()).isPresent();
+                    || next(complete()).isPresent()
+                    || complete() == lastRevision();
         }
         dueRequests().forEach(Runnable::run);
         if (ready) {
@@ -172,7 +180,7 @@ final class RoutedWatcher implements Watcher {
         List<Runnable> requests = new ArrayList<>();
         for (Cursor cursor : cursors) {
             GroupClient group = cursor.piece.group();
-            if (!cursor.polling && cursor.events.isEmpty()) {
+            if (!cursor.polling && cursor.events.isEmpty() && cursor.upTo < lastRevision()) {
                 cursor.polling = true;
                 long until = cursors.size() > 1 || cursor.upTo < syncRevision ? cursor.upTo + 1 : Long.MAX_VALUE;
                 var poll = new Query.Changes(
@@ -205,6 +213,9 @@ final class RoutedWatcher implements Watcher {
             if (reply instanceof Reply.Done<Batch>(Batch batch, Reply.Header header)
                     && (hasRoom || batch.events().isEmpty())) {
                 advance(cursor, batch, header.revision());
+            } else if (reply instanceof Reply.Refused<Batch>(TooManyEvents error)) {
+                cursor.upTo = error.revision() - 1;
+                stopBefore(error);
             } else if (!endIfRefused(reply)) {
                 Duration pause =
                         new Backoff(Duration.ofMillis(10), RETRY_MAX, router.randomness).pause(cursor.failures + 1);
@@ -214,7 +225,9 @@ final class RoutedWatcher implements Watcher {
     }
 
     private void advance(Cursor cursor, Batch batch, long groupRevision) {
-        List<WatchEvent> events = EventFilter.of(query).apply(batch.events());
+        List<WatchEvent> events = EventFilter.of(query).apply(batch.events()).stream()
+                .filter(event -> event.revision() <= lastRevision())
+                .toList();
         router.watches.buffered(size(events));
         cursor.events.addAll(events);
         if (!events.isEmpty()) {
@@ -228,6 +241,38 @@ final class RoutedWatcher implements Watcher {
         cursor.groupRevision = groupRevision;
         cursor.polling = false;
         cursor.failures = 0;
+        if (WatchEvent.bytes(events) > BUFFER_BYTES / cursors.size()) {
+            limitAcrossShards(events.getLast().revision());
+        }
+    }
+
+    /** Each shard limits its own events of a revision, but those of all shards are delivered together. */
+    private void limitAcrossShards(long revision) {
+        List<WatchEvent> events = cursors.stream()
+                .flatMap(cursor -> cursor.events.stream())
+                .filter(event -> event.revision() == revision)
+                .toList();
+        if (WatchEvent.bytes(events) > TooManyEvents.BYTES_MAX) {
+            stopBefore(TooManyEvents.of(events));
+        }
+    }
+
+    private void stopBefore(TooManyEvents error) {
+        if (error.revision() > lastRevision()) {
+            return;
+        }
+        overflow = error;
+        wanted = Math.max(wanted, lastRevision());
+        for (Cursor cursor : cursors) {
+            while (!cursor.events.isEmpty() && cursor.events.getLast().revision() > lastRevision()) {
+                router.watches.buffered(-size(List.of(cursor.events.removeLast())));
+            }
+        }
+    }
+
+    /** Returns the last revision that the watcher can deliver. */
+    private long lastRevision() {
+        return overflow == null ? Long.MAX_VALUE : overflow.revision() - 1;
     }
 
     /** The children of a split have their parent's history. */
@@ -242,7 +287,9 @@ final class RoutedWatcher implements Watcher {
     }
 
     private long complete() {
-        return cursors.stream().mapToLong(cursor -> cursor.upTo).min().orElse(delivered);
+        return Math.min(
+                lastRevision(),
+                cursors.stream().mapToLong(cursor -> cursor.upTo).min().orElse(delivered));
     }
 
     /** The cursor with the oldest event up to the revision. */
@@ -277,6 +324,10 @@ final class RoutedWatcher implements Watcher {
             }
         }
         router.watches.buffered(-bytes);
+        if (events.isEmpty() && delivered == lastRevision() && !closed) {
+            ending = Optional.ofNullable(overflow);
+            close();
+        }
         if (space.sharded()) {
             // The same before and after a split.
             events.sort(Comparator.comparingLong(WatchEvent::revision)
@@ -288,10 +339,7 @@ final class RoutedWatcher implements Watcher {
     private static long size(Collection<WatchEvent> events) {
         long bytes = 0;
         for (WatchEvent event : events) {
-            bytes += EVENT_OVERHEAD_BYTES
-                    + event.keyValue().key().length()
-                    + event.keyValue().value().length()
-                    + event.previous().map(pair -> pair.value().length()).orElse(0);
+            bytes += EVENT_OVERHEAD_BYTES + event.bytes();
         }
         return bytes;
     }

@@ -1,6 +1,7 @@
 package meridian.store.state;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.raft.Role;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
@@ -29,13 +30,13 @@ public interface AppliedListener {
      *
      * @param revision the store's revision afterwards
      * @param term the entry's term
-     * @param events in order of revision
+     * @param events in order of revision; empty if they were too many to keep, so that they must be read from the history
      * @param withPrevious whether the events include previous values, at a listener's request
      */
     record Changes(
             long revision,
             long term,
-            List<WatchEvent> events,
+            Optional<List<WatchEvent>> events,
             boolean withPrevious,
             List<Store.Lease> leasesGranted,
             List<Long> leasesEnded) {}

@@ -29,6 +29,7 @@ final class Applier implements AutoCloseable {
     private static final Position FOUNDED = new Position(1, 1);
 
     private final Database database;
+    private final Durability durability;
     private final int newestFeatureLevel;
     private final Stored stored;
     private DedupSessions sessions;
@@ -37,8 +38,9 @@ final class Applier implements AutoCloseable {
     private Access access;
 
     /** @throws Refusal if the state may contain data that only a newer version supports */
-    Applier(Database database, int newestFeatureLevel) {
+    Applier(Database database, Durability durability, int newestFeatureLevel) {
         this.database = database;
+        this.durability = durability;
         this.newestFeatureLevel = newestFeatureLevel;
         this.stored = Stored.writing(database);
         this.state = known(State.read(stored));
@@ -109,7 +111,19 @@ final class Applier implements AutoCloseable {
     Applied apply(Entry entry, boolean withPrevious) {
         checkOrder(entry.position());
         BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
-        WriteOverlay overlay = new WriteOverlay(stored, batch, new StateCounters(state), withPrevious);
+        try (WriteOverlay overlay = overlay(batch, withPrevious)) {
+            return apply(entry, overlay, batch, withPrevious);
+        }
+    }
+
+    private WriteOverlay overlay(BatchBuilder batch, boolean withPrevious) {
+        return WriteOverlay.ofEntry(stored, batch, state, database.heap(), withPrevious, () -> {
+            durability.beforeStep();
+            database.write(batch);
+        });
+    }
+
+    private Applied apply(Entry entry, WriteOverlay overlay, BatchBuilder batch, boolean withPrevious) {
         AccessOverlay accessDraft = new AccessOverlay(access);
         List<Bytes> responses = run(entry, overlay, accessDraft, batch);
         overlay.finish();
@@ -128,24 +142,23 @@ final class Applier implements AutoCloseable {
         return new Applied(responses, changes);
     }
 
-    /** Imports whole revisions of another store. */
+    /** Imports changes of another store. The first ones may continue the last revision of the previous call. */
     void load(Position position, List<WatchEvent> changes) {
         checkOrder(position);
         BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
-        WriteOverlay overlay = new WriteOverlay(stored, batch, new StateCounters(state), false);
-        long revision = 0;
-        for (WatchEvent change : changes) {
-            if (change.revision() != revision) {
-                revision = change.revision();
-                overlay.begin(revision);
+        try (WriteOverlay overlay = overlay(batch, false)) {
+            for (WatchEvent change : changes) {
+                if (change.revision() != overlay.writing()) {
+                    overlay.beginAt(change.revision());
+                }
+                switch (change.kind()) {
+                    case PUT -> overlay.put(change.keyValue());
+                    case DELETE -> overlay.delete(change.keyValue().key());
+                }
             }
-            switch (change.kind()) {
-                case PUT -> overlay.put(change.keyValue());
-                case DELETE -> overlay.delete(change.keyValue().key());
-            }
+            overlay.finish();
+            commit(overlay.counters().state(position), batch);
         }
-        overlay.finish();
-        commit(overlay.counters().state(position), batch);
     }
 
     private List<Bytes> run(Entry entry, WriteOverlay overlay, AccessOverlay accessDraft, BatchBuilder batch) {

@@ -224,10 +224,13 @@ final class CommandRunner {
     }
 
     private long end(long id) {
-        List<Bytes> keys = overlay.leases().keys(id);
-        keys.forEach(overlay::delete);
+        long count = 0;
+        for (Bytes key : overlay.leases().keys(id)) {
+            overlay.delete(key);
+            count++;
+        }
         overlay.leases().end(id);
-        return keys.size();
+        return count;
     }
 
     private List<Store.Alarm> changed(Store.AlarmChange change) {

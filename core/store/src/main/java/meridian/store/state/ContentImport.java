@@ -16,7 +16,7 @@ import meridian.store.WatchEvent;
 /** Imports content into an empty store that has no log yet. The same content yields the same state. */
 public final class ContentImport implements ContentSink {
     private static final long TERM = 1;
-    private static final long BATCH_BYTES = 4 << 20;
+    private static final long BATCH_BYTES = 1 << 20;
     private static final int CHANGE_OVERHEAD = 64;
 
     private final StoreMachine machine;
@@ -64,8 +64,7 @@ public final class ContentImport implements ContentSink {
             throw new Contradiction(
                     "a change at revision " + keyValue.modRevision() + " comes after revision " + revision);
         }
-        // A revision is never split across batches.
-        if (keyValue.modRevision() > revision && waitingBytes > BATCH_BYTES) {
+        if (waitingBytes > BATCH_BYTES) {
             write();
         }
         revision = keyValue.modRevision();

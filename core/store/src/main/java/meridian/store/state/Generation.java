@@ -2,34 +2,29 @@ package meridian.store.state;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
-import meridian.raft.Position;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
 import meridian.store.rocks.StorageConfig;
 
 /** One state, from its opening until a snapshot from another node replaces it. */
 final class Generation {
-    private final Disk disk;
+
     private final Database database;
     private final Applier applier;
     private final HistoryCompactor compactor;
-    private final ReentrantLock persisting = new ReentrantLock();
-    private ManifestChecksum checksum;
+    private final Durability durability;
     private volatile View view;
-    private volatile Position durable;
 
-    private Generation(Disk disk, ManifestChecksum checksum, Applier applier) {
-        this.disk = disk;
+    private Generation(Durability durability, Applier applier) {
         this.database = applier.database();
-        this.checksum = checksum;
+        this.durability = durability;
         this.applier = applier;
-        this.durable = applier.state().applied();
+        durability.opened(applier.state().applied());
         this.view = new View(database, applier.state(), applier.access(), applier.shard());
         this.compactor = HistoryCompactor.start(
                 database, applier.state().compacted(), applier.shard().range(), this::publish);
@@ -40,12 +35,19 @@ final class Generation {
      *
      * @param whenClosed run once the files are no longer in use
      */
-    static Generation open(Disk disk, Path folder, StorageConfig config, int newestFeatureLevel, Runnable whenClosed) {
+    static Generation open(
+            Disk disk,
+            StateFolders folders,
+            Path folder,
+            StorageConfig config,
+            int newestFeatureLevel,
+            Runnable whenClosed) {
         ManifestChecksum.check(disk, folder);
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> {
             database.verify();
-            return begin(disk, new Applier(database, newestFeatureLevel));
+            Durability durability = new Durability(disk, folders, database);
+            return new Generation(durability, new Applier(database, durability, newestFeatureLevel));
         });
     }
 
@@ -56,6 +58,7 @@ final class Generation {
      */
     static Generation create(
             Disk disk,
+            StateFolders folders,
             Path folder,
             StorageConfig config,
             int newestFeatureLevel,
@@ -64,20 +67,14 @@ final class Generation {
         disk.createFolders(folder);
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> {
-            Applier applier = new Applier(database, newestFeatureLevel);
+            Durability durability = new Durability(disk, folders, database);
+            Applier applier = new Applier(database, durability, newestFeatureLevel);
             shard.ifPresent(range -> {
                 applier.found(range);
                 database.flush();
             });
-            return begin(disk, applier);
+            return new Generation(durability, applier);
         });
-    }
-
-    private static Generation begin(Disk disk, Applier applier) {
-        ManifestChecksum checksum =
-                new ManifestChecksum(disk, applier.database().folder());
-        checksum.write();
-        return new Generation(disk, checksum, applier);
     }
 
     private static Generation closeOnFailure(Database database, Supplier<Generation> open) {
@@ -95,14 +92,21 @@ final class Generation {
 
     /** Changes the state, and makes that visible. */
     synchronized <T> T change(Function<Applier, T> change) {
-        T result = change.apply(applier);
-        publish();
-        return result;
+        try {
+            T result = change.apply(applier);
+            durability.entryWritten();
+            publish();
+            return result;
+        } finally {
+            durability.entryEnded();
+        }
     }
 
-    synchronized void update(Consumer<Applier> change) {
-        change.accept(applier);
-        publish();
+    void update(Consumer<Applier> change) {
+        change(each -> {
+            change.accept(each);
+            return each;
+        });
     }
 
     State state() {
@@ -124,24 +128,12 @@ final class Generation {
         }
     }
 
-    Position durable() {
-        return durable;
+    Durability durability() {
+        return durability;
     }
 
-    /** The lock is deliberately held during disk I/O: one seal is written at a time. */
     void persist() {
-        persisting.lock();
-        try {
-            Position position = state().applied();
-            database.flush();
-            if (checksum.isOutdated()) {
-                checksum = new ManifestChecksum(disk, database.folder());
-            }
-            checksum.write();
-            durable = position;
-        } finally {
-            persisting.unlock();
-        }
+        durability.persist(() -> state().applied());
     }
 
     /** Releases the database, which closes when its last view is closed. */

@@ -3,13 +3,17 @@ package meridian.store.state;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.store.Store;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
@@ -19,6 +23,7 @@ import meridian.store.rocks.Stored;
 /** The leases and their attached keys, as modified by the commands of one entry. */
 final class LeaseOverlay {
     private static final byte[] NOTHING = {};
+    private static final int PAGE_BYTES = 32 << 10;
 
     private final Stored stored;
     private final BatchBuilder batch;
@@ -60,17 +65,52 @@ final class LeaseOverlay {
         return ended;
     }
 
-    /** The keys currently attached to the lease, in order. */
-    List<Bytes> keys(long id) {
-        TreeSet<Bytes> keys = new TreeSet<>(LeaseRows.keys(stored, id));
-        moved.getOrDefault(id, new TreeMap<>()).forEach((key, attached) -> {
+    /** Returns the keys that are attached to the lease, in order. They are read in pages, and may be deleted while they are iterated. */
+    Iterable<Bytes> keys(long id) {
+        return () -> new Iterator<>() {
+            private Optional<Bytes> nextPage = Optional.of(Bytes.EMPTY);
+            private NavigableSet<Bytes> page = new TreeSet<>();
+
+            @Override
+            public boolean hasNext() {
+                while (page.isEmpty() && nextPage.isPresent()) {
+                    Bytes start = nextPage.get();
+                    List<Bytes> rows = LeaseRows.keys(stored, id, start, PAGE_BYTES);
+                    nextPage = rows.isEmpty()
+                            ? Optional.empty()
+                            : Optional.of(rows.getLast().successor());
+                    page = withMoves(id, rows, new KeyRange(start, nextPage.orElse(Bytes.EMPTY)));
+                }
+                return !page.isEmpty();
+            }
+
+            @Override
+            public Bytes next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                return page.removeFirst();
+            }
+        };
+    }
+
+    private NavigableSet<Bytes> withMoves(long id, List<Bytes> rows, KeyRange range) {
+        NavigableSet<Bytes> keys = new TreeSet<>(rows);
+        NavigableMap<Bytes, Boolean> moves =
+                moved.getOrDefault(id, new TreeMap<>()).tailMap(range.start(), true);
+        (range.hasEnd() ? moves.headMap(range.end()) : moves).forEach((key, attached) -> {
             if (attached) {
                 keys.add(key);
             } else {
                 keys.remove(key);
             }
         });
-        return List.copyOf(keys);
+        return keys;
+    }
+
+    /** Forgets the moves, because the stored state has them now. */
+    void changesWritten() {
+        moved.clear();
     }
 
     /** Attaches a key to another lease; 0 is none. */

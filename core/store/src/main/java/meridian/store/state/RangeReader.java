@@ -10,13 +10,14 @@ import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.Result;
 import meridian.store.rocks.KeyCursor;
+import meridian.store.rocks.MemoryBudget;
 import meridian.store.rocks.Values;
 import meridian.store.rocks.Version;
 
 /** Evaluates one range query from a cursor over its keys. */
 public final class RangeReader {
     /** Memory limit of one response; several are built concurrently. */
-    public static final long RESPONSE_BYTES_MAX = 96L << 20;
+    public static final long RESPONSE_BYTES_MAX = MemoryBudget.RESULT_BYTES_MAX;
 
     /** The size of a page that is shorter than its limit, because the whole would exceed {@link #RESPONSE_BYTES_MAX}. */
     private static final long SHORT_PAGE_BYTES = 16 << 20;
@@ -28,9 +29,20 @@ public final class RangeReader {
     private final boolean sorts;
     private final long keep;
     private final long bytesMax;
+    private final Memory memory;
     private long bytes;
 
-    private RangeReader(RangeQuery query, Values values, long bytesMax) {
+    /** Waits until results may take this much memory, as {@link MemoryBudget.Reservation#forResults} does. */
+    @FunctionalInterface
+    interface Memory {
+        /** For results that are small, or are in memory already. */
+        Memory UNCOUNTED = (_, _) -> {};
+
+        void reserve(long bytes, long bytesMax);
+    }
+
+    private RangeReader(RangeQuery query, Values values, long bytesMax, Memory memory) {
+        this.memory = memory;
         this.query = query;
         this.values = values;
         this.bytesMax = bytesMax;
@@ -39,8 +51,8 @@ public final class RangeReader {
     }
 
     /** Reads to the cursor's end; the caller closes it. Empty if the keys and values exceed {@code bytesMax}. */
-    static Optional<Result.Read> read(KeyCursor cursor, RangeQuery query, Values values, long bytesMax) {
-        RangeReader reader = new RangeReader(query, values, bytesMax);
+    static Optional<Result.Read> read(KeyCursor cursor, RangeQuery query, Values values, long bytesMax, Memory memory) {
+        RangeReader reader = new RangeReader(query, values, bytesMax, memory);
         if (query.countOnly()) {
             return Optional.of(new Result.Read(List.of(), count(cursor), false));
         }
@@ -51,11 +63,11 @@ public final class RangeReader {
      * As {@link #read}, but a page in key order that is too large is shortened and has {@code more} set. Kubernetes
      * requests 10,000 objects at once, and never retries with fewer.
      */
-    static Optional<Result.Read> readPage(KeyCursor cursor, RangeQuery query, Values values) {
-        RangeReader reader = new RangeReader(query, values, RESPONSE_BYTES_MAX);
+    static Optional<Result.Read> readPage(KeyCursor cursor, RangeQuery query, Values values, Memory memory) {
+        RangeReader reader = new RangeReader(query, values, RESPONSE_BYTES_MAX, memory);
         return query.limit() > 0 && !query.countOnly() && !reader.sorts
                 ? reader.readInOrder(cursor, true)
-                : read(cursor, query, values, RESPONSE_BYTES_MAX);
+                : read(cursor, query, values, RESPONSE_BYTES_MAX, memory);
     }
 
     /** As {@link #read}, for sorted keys in memory. */
@@ -81,12 +93,13 @@ public final class RangeReader {
             @Override
             public void close() {}
         };
-        return read(cursor, query, Version::keyValue, Long.MAX_VALUE).orElseThrow();
+        return read(cursor, query, Version::keyValue, Long.MAX_VALUE, Memory.UNCOUNTED)
+                .orElseThrow();
     }
 
     /** As {@link #read} for a range of one key. */
     static Result.Read single(Optional<Version> found, RangeQuery query, Values values) {
-        RangeReader reader = new RangeReader(query, values, Long.MAX_VALUE);
+        RangeReader reader = new RangeReader(query, values, Long.MAX_VALUE, Memory.UNCOUNTED);
         List<KeyValue> keyValues = found.filter(version -> !query.countOnly() && reader.isWanted(version))
                 .map(version -> List.of(reader.shape(version)))
                 .orElse(List.of());
@@ -103,6 +116,7 @@ public final class RangeReader {
 
     private Optional<Result.Read> readInOrder(KeyCursor cursor, boolean mayShorten) {
         List<Version> found = new ArrayList<>();
+        long keyBytes = 0;
         int shortPage = 1;
         boolean more = false;
         long count = 0;
@@ -115,7 +129,9 @@ public final class RangeReader {
             more = found.size() == keep;
             if (!more) {
                 found.add(version);
-                bytes += size(version);
+                keyBytes += size(version.keyValue().key(), 0);
+                memory.reserve(keyBytes, bytesMax);
+                bytes += sizeInResponse(version);
                 shortPage = bytes <= SHORT_PAGE_BYTES ? found.size() : shortPage;
             }
             if (bytes > bytesMax) {
@@ -126,6 +142,9 @@ public final class RangeReader {
                 more = true;
             }
         }
+        // The values are read only now, when their size is known.
+        long total = found.stream().mapToLong(this::sizeInResponse).sum();
+        memory.reserve(total, total);
         return Optional.of(new Result.Read(found.stream().map(this::shape).toList(), count + count(cursor), more));
     }
 
@@ -141,10 +160,11 @@ public final class RangeReader {
             if (isWanted(version)) {
                 wanted++;
                 worstFirst.add(version);
-                bytes += size(version);
+                bytes += sizeInResponse(version);
+                memory.reserve(bytes, bytesMax);
             }
             if (worstFirst.size() > keep) {
-                bytes -= size(worstFirst.remove());
+                bytes -= sizeInResponse(worstFirst.remove());
             }
             if (bytes > bytesMax) {
                 return Optional.empty();
@@ -190,12 +210,16 @@ public final class RangeReader {
                 .sum();
     }
 
+    static long size(Version version) {
+        return KEY_OVERHEAD_BYTES + version.bytes();
+    }
+
     private static long size(Bytes key, int valueLength) {
         return KEY_OVERHEAD_BYTES + key.length() + valueLength;
     }
 
     /** The version's size in the response. When sorting by value, values are in memory even if not requested. */
-    private long size(Version version) {
+    private long sizeInResponse(Version version) {
         boolean needsValue = !query.keysOnly() || query.sortTarget() == RangeQuery.SortTarget.VALUE;
         return size(version.keyValue().key(), needsValue ? version.valueLength() : 0);
     }

@@ -23,7 +23,8 @@ import meridian.store.state.ShardState.Lock;
 /** Executes {@link ShardCommand}s. The limits here decide results, so they cannot be configured. */
 final class ShardRunner {
     private static final Limit LOCKS = new Limit("prepared transactions of one shard", 2048);
-    private static final Limit RESERVED = new Limit("bytes that the prepared transactions of one shard need", 64 << 20);
+    private static final Limit RESERVED =
+            new Limit("bytes that the prepared transactions of one shard need", ResponseLimit.ENTRY_BYTES_MAX);
     private static final int CLAIMS_MAX = 256;
     private static final int CLAIM_BYTES_MAX = 64 << 10;
 
@@ -122,11 +123,9 @@ final class ShardRunner {
     private Reply<Vote> prepare(ShardCommand.Prepare command) {
         Part part = command.part();
         return unless(admit(command.age(), part, true), () -> {
-            MemoryBudget deletions = MemoryBudget.deletions();
-            Vote vote = new TransactionRunner(overlay, MemoryBudget.responses(), deletions).vote(part.transaction());
-            long bytes = vote.responseBytes()
-                    + deletions.taken()
-                    + part.write(new ByteWriter(256)).length();
+            Vote vote = new TransactionRunner(overlay, ResponseLimit.ofEntry()).vote(part.transaction());
+            long bytes = vote.responseBytes() + part.write(new ByteWriter(256)).length();
+
             return unless(overload(bytes), () -> {
                 shard.locks.put(
                         command.id(), new Lock(command.age(), counters.revision(), bytes, part, part.footprint()));
@@ -169,6 +168,7 @@ final class ShardRunner {
         return shard.locks
                 .remove(command.id())
                 .flatMap(lock -> command.commit().map(commit -> {
+                    overlay.reserveForResults(lock.reservedBytes());
                     overlay.beginAt(commit.revision());
                     return perform(lock.part().transaction(), commit);
                 }));

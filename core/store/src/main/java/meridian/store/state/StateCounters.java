@@ -125,7 +125,12 @@ public final class StateCounters {
         return dead;
     }
 
-    /** What {@link #dead} was after the entry's change of this number, from 0. */
+    /** Restarts the numbering of {@link #deadAfter}, because the changes so far have been written. */
+    void changesWritten() {
+        changes = 0;
+    }
+
+    /** Returns what {@link #dead} was after the unwritten change of this number, from 0. */
     long deadAfter(int change) {
         return deadAfter[change];
     }

@@ -32,18 +32,17 @@ final class StateRows {
 
     private StateRows() {}
 
-    static void read(Database database, Consumer<byte[]> out) {
+    static void read(Stored stored, Consumer<byte[]> out) {
         Invariant.check(FAMILIES.size() == ColumnFamily.values().length, "a column family is missing from backups");
-        try (Stored stored = Stored.frozen(database)) {
-            for (int family = 0; family < FAMILIES.size(); family++) {
-                try (Scan scan = stored.sweep(FAMILIES.get(family))) {
-                    for (; scan.isValid(); scan.next()) {
-                        out.accept(new ByteWriter(1 << 7)
-                                .u8(family)
-                                .bytes(scan.key())
-                                .bytes(scan.value())
-                                .toArray());
-                    }
+
+        for (int family = 0; family < FAMILIES.size(); family++) {
+            try (Scan scan = stored.sweep(FAMILIES.get(family))) {
+                for (; scan.isValid(); scan.next()) {
+                    out.accept(new ByteWriter(1 << 7)
+                            .u8(family)
+                            .bytes(scan.key())
+                            .bytes(scan.value())
+                            .toArray());
                 }
             }
         }

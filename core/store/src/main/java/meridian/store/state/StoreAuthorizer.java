@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
+import java.util.stream.StreamSupport;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.AccessProblem;
@@ -27,13 +28,13 @@ import meridian.store.Transaction;
 public final class StoreAuthorizer {
     private final Authorizer authorizer;
     private final boolean isNode;
-    private final LongFunction<List<Bytes>> leaseKeys;
+    private final LongFunction<Iterable<Bytes>> leaseKeys;
 
     /** Cache by lease: one transaction may attach thousands of keys to a lease that has a million. */
     private final Map<Long, Optional<StoreError>> leases = new HashMap<>();
 
     /** @param leaseKeys finds the keys attached to a lease in the same state */
-    public StoreAuthorizer(Access access, Caller caller, LongFunction<List<Bytes>> leaseKeys) {
+    public StoreAuthorizer(Access access, Caller caller, LongFunction<Iterable<Bytes>> leaseKeys) {
         this.authorizer = new Authorizer(access, caller);
         this.isNode = caller instanceof Caller.Node;
         this.leaseKeys = leaseKeys;
@@ -145,7 +146,7 @@ public final class StoreAuthorizer {
         if (authorizer.isUnlimited()) {
             return Optional.empty();
         }
-        return leaseKeys.apply(lease).stream()
+        return StreamSupport.stream(leaseKeys.apply(lease).spliterator(), false)
                 .flatMap(key -> write(KeyRange.single(key)).stream())
                 .findFirst();
     }

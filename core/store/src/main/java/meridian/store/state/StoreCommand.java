@@ -1,6 +1,7 @@
 package meridian.store.state;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.Caller;
@@ -8,6 +9,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
+import meridian.store.Operation;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
@@ -78,6 +80,27 @@ public sealed interface StoreCommand {
 
     /** Executed only if the caller is authorized at apply time; returns the command's result. */
     record OnBehalf(Caller caller, StoreCommand command) implements StoreCommand {}
+
+    /** Whether it may delete any number of keys, so that applying it may take minutes. */
+    default boolean isBulkDelete() {
+        return switch (this) {
+            case OnBehalf(Caller _, StoreCommand inner) -> inner.isBulkDelete();
+            case Transact(Transaction transaction) -> deletesRange(transaction);
+            case Shard(ShardCommand.Execute execute) ->
+                deletesRange(execute.part().transaction());
+            case Shard(ShardCommand.Decide decide) -> deletesRange(decide.part().transaction());
+            case Shard(ShardCommand.Resolve resolve) -> resolve.commit().isPresent();
+            case RevokeLease _ -> true;
+            default -> false;
+        };
+    }
+
+    private static boolean deletesRange(Transaction transaction) {
+        return transaction.tree().stream()
+                .flatMap(each -> Stream.concat(each.then().stream(), each.otherwise().stream()))
+                .anyMatch(step -> step instanceof Operation.Delete delete
+                        && !delete.range().isSingle());
+    }
 
     /** Wraps the command for the caller. */
     default StoreCommand from(Caller caller) {

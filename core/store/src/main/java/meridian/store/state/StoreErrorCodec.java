@@ -4,6 +4,7 @@ import meridian.access.AccessProblem;
 import meridian.base.ByteReader;
 import meridian.base.ByteReader.Malformed;
 import meridian.base.ByteWriter;
+import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.store.StoreError;
 
@@ -33,6 +34,8 @@ final class StoreErrorCodec {
             case StoreError.Locked(long age) -> writer.u8(16).varint(age);
             case StoreError.Sealed() -> writer.u8(17);
             case StoreError.Fenced(long fence) -> writer.u8(18).varint(fence);
+            case StoreError.TooManyEvents(long revision, Bytes middle) ->
+                writer.u8(19).varint(revision).bytes(middle);
             case StoreError.AccessRefused(AccessProblem problem) ->
                 EnumCodes.ACCESS_PROBLEM.write(writer.u8(14), problem);
             case StoreError.FeatureLevelTooLow(int needed, int current) ->
@@ -63,6 +66,7 @@ final class StoreErrorCodec {
             case 16 -> new StoreError.Locked(reader.varint());
             case 17 -> new StoreError.Sealed();
             case 18 -> new StoreError.Fenced(reader.varint());
+            case 19 -> new StoreError.TooManyEvents(reader.varint(), reader.bytes());
             default -> throw new Malformed("an unknown error " + tag);
         };
     }

@@ -30,7 +30,6 @@ import meridian.store.Transaction;
 import meridian.store.WatchEvent;
 import meridian.store.rocks.DamagedData;
 import meridian.store.rocks.Database;
-import meridian.store.rocks.ManifestChecksum;
 import meridian.store.rocks.StorageConfig;
 import meridian.store.rocks.Stored;
 
@@ -87,7 +86,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     }
 
     private Generation open(Path folder) {
-        return Generation.open(disk, folder, config, newestFeatureLevel, () -> closed(folder));
+        return Generation.open(disk, folders, folder, config, newestFeatureLevel, () -> closed(folder));
     }
 
     private Generation create(Optional<Seed> seed) {
@@ -98,7 +97,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
                     return held;
                 }));
         Generation created = Generation.create(
-                disk, folder, config, newestFeatureLevel, seed.map(Seed::range), () -> closed(folder));
+                disk, folders, folder, config, newestFeatureLevel, seed.map(Seed::range), () -> closed(folder));
         return activate(folder, created);
     }
 
@@ -223,6 +222,11 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         return applied.responses();
     }
 
+    /** Whether an entry is being applied that is too large for one batch. That may take minutes, and all later entries wait. */
+    public boolean isApplyingLargeEntry() {
+        return generation.durability().isWritingSteps();
+    }
+
     /** See {@link ContentImport}. */
     void load(Position position, List<WatchEvent> changes) {
         generation.update(applier -> applier.load(position, changes));
@@ -230,10 +234,9 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /** The whole state at one position, for {@link #installRows}. Applying continues meanwhile. */
     public void exportRows(Consumer<byte[]> out) {
-        using(held -> {
-            StateRows.read(held.database(), out);
-            return held;
-        });
+        try (View view = view()) {
+            view.exportRows(out);
+        }
     }
 
     /** Replaces the state with one that was exported, possibly under another data key. */
@@ -265,7 +268,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public Position durable() {
-        return generation.durable();
+        return generation.durability().durable();
     }
 
     @Override
@@ -281,8 +284,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         return using(held -> {
             disk.createFolders(folders.snapshots());
             Path folder = folders.snapshots().resolve(String.valueOf(snapshots.incrementAndGet()));
-            held.database().checkpoint(folder);
-            new ManifestChecksum(disk, folder).write();
+            held.durability().checkpoint(folder);
             if (encryption().isEnabled()) {
                 disk.replace(
                         folder.resolve(DATA_KEY),

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -32,24 +33,23 @@ import meridian.store.rocks.Version;
  * conditions are evaluated before the first step, so that a transaction is atomic.
  */
 final class TransactionRunner {
-    private static final long DELETED_KEY_OVERHEAD_BYTES = 400;
+
     private static final KeyValue ABSENT = new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0);
 
     private final WriteOverlay overlay;
-    private final MemoryBudget responses;
-    private final MemoryBudget deletions;
+    private final ResponseLimit responses;
     private final long startRevision;
 
     /** Lengths of the values that the steps checked so far will have written when later steps read them. */
     private final Map<Bytes, Long> written = new HashMap<>();
 
     TransactionRunner(WriteOverlay overlay) {
-        this(overlay, overlay.responses(), overlay.deletions());
+        this(overlay, overlay.responses());
     }
 
-    TransactionRunner(WriteOverlay overlay, MemoryBudget responses, MemoryBudget deletions) {
+    TransactionRunner(WriteOverlay overlay, ResponseLimit responses) {
         this.responses = responses;
-        this.deletions = deletions;
+
         this.overlay = overlay;
         this.startRevision = overlay.counters().revision();
     }
@@ -80,7 +80,7 @@ final class TransactionRunner {
     private Optional<StoreError> reserve(Path path) {
         Optional<StoreError> refusal = refusal(path);
         responses.settle(refusal.isEmpty());
-        deletions.settle(refusal.isEmpty());
+        overlay.reserveForResults(responses.taken());
         return refusal;
     }
 
@@ -242,7 +242,7 @@ final class TransactionRunner {
     }
 
     private static long bytes(Optional<Version> version) {
-        return version.map(Version::bytes).orElse(0L);
+        return version.map(RangeReader::size).orElse(0L);
     }
 
     private Optional<StoreError> refusal(RangeQuery query) {
@@ -283,23 +283,12 @@ final class TransactionRunner {
 
     /** No key deleted here is also written here. */
     private Optional<StoreError> refusal(Operation.Delete delete) {
-        if (delete.range().isSingle()) {
-            return delete.withPrevious()
-                    ? responses.want(bytes(overlay.get(delete.range().start())))
-                    : Optional.empty();
+        if (!delete.withPrevious()) {
+            return Optional.empty();
         }
-        try (KeyCursor cursor = overlay.cursor(delete.range())) {
-            while (cursor.next()) {
-                long bytes = cursor.version().bytes();
-                Optional<StoreError> refusal = deletions
-                        .want(bytes + DELETED_KEY_OVERHEAD_BYTES)
-                        .or(() -> delete.withPrevious() ? responses.want(bytes) : Optional.empty());
-                if (refusal.isPresent()) {
-                    return refusal;
-                }
-            }
-        }
-        return Optional.empty();
+        return delete.range().isSingle()
+                ? responses.want(bytes(overlay.get(delete.range().start())))
+                : sizeRefusal(RangeQuery.of(delete.range()));
     }
 
     private List<Result> perform(Path path) {
@@ -335,28 +324,13 @@ final class TransactionRunner {
 
     private Result.Delete delete(KeyRange range, boolean withPrevious) {
         List<KeyValue> previous = new ArrayList<>();
-        long count = 0;
-        for (Bytes key : keys(range)) {
-            Optional<Version> deleted = overlay.delete(key);
-            count += deleted.isPresent() ? 1 : 0;
-            if (withPrevious) {
-                deleted.map(overlay::whole).ifPresent(previous::add);
-            }
+        Consumer<Version> deleted = withPrevious ? version -> previous.add(overlay.whole(version)) : _ -> {};
+        if (!range.isSingle()) {
+            return new Result.Delete(overlay.delete(range, deleted), previous);
         }
-        return new Result.Delete(count, previous);
-    }
-
-    private List<Bytes> keys(KeyRange range) {
-        if (range.isSingle()) {
-            return List.of(range.start());
-        }
-        List<Bytes> keys = new ArrayList<>();
-        try (KeyCursor cursor = overlay.cursor(range)) {
-            while (cursor.next()) {
-                keys.add(cursor.key());
-            }
-        }
-        return keys;
+        Optional<Version> only = overlay.delete(range.start());
+        only.ifPresent(deleted);
+        return new Result.Delete(only.isPresent() ? 1 : 0, previous);
     }
 
     private Result.Read read(RangeQuery query) {
@@ -369,7 +343,7 @@ final class TransactionRunner {
         }
         try (KeyCursor cursor =
                 isPast(query) ? overlay.cursor(query.range(), query.revision()) : overlay.cursor(query.range())) {
-            return RangeReader.read(cursor, query, overlay, bytesMax);
+            return RangeReader.read(cursor, query, overlay, bytesMax, (bytes, _) -> overlay.reserveForResults(bytes));
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import meridian.access.Access;
 import meridian.access.Caller;
 import meridian.base.Bytes;
@@ -26,16 +27,14 @@ import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.LeaseRows;
+import meridian.store.rocks.MemoryBudget;
 import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
 
 /** An immutable snapshot of the state at one revision. It must be closed: it keeps old files from being deleted. */
 public final class View implements AutoCloseable {
-    /** Maximum changes scanned per call of {@link #changes}, so that it returns quickly even if none matches. */
-    private static final int CHANGES_SCANNED_MAX = 10_000;
-
-    private static final int EVENT_OVERHEAD_BYTES = 64;
+    private static final long LEASE_KEYS_BYTES_MAX = 8L << 20;
 
     private final Database database;
     private final Stored stored;
@@ -110,7 +109,7 @@ public final class View implements AutoCloseable {
 
     /** Authorizes the caller against this state. */
     public StoreAuthorizer authorizer(Caller caller) {
-        return new StoreAuthorizer(access, caller, this::leaseKeys);
+        return new StoreAuthorizer(access, caller, id -> new LeaseOverlay(stored, database.batch(0)).keys(id));
     }
 
     public Reply<Result.Read> read(Caller caller, RangeQuery query) {
@@ -151,8 +150,9 @@ public final class View implements AutoCloseable {
 
     /** Executes a read-only transaction on an overlay that is discarded. */
     public Reply<Store.TransactionResult> read(Transaction transaction) {
-        return new TransactionRunner(new WriteOverlay(stored, database.batch(0), new StateCounters(state), false))
-                .run(transaction, term());
+        try (WriteOverlay overlay = WriteOverlay.ofRead(stored, database, state)) {
+            return new TransactionRunner(overlay).run(transaction, term());
+        }
     }
 
     /** See {@link MedianKey}. */
@@ -172,8 +172,11 @@ public final class View implements AutoCloseable {
     }
 
     private Reply<Result.Read> readRange(RangeQuery query, boolean past) {
-        try (KeyCursor cursor = past ? stored.past(query.range(), query.revision()) : stored.latest(query.range())) {
-            return RangeReader.readPage(cursor, query, stored).map(this::done).orElseGet(View::tooLarge);
+        try (KeyCursor cursor = past ? stored.past(query.range(), query.revision()) : stored.latest(query.range());
+                MemoryBudget.Reservation memory = database.heap().reservation()) {
+            return RangeReader.readPage(cursor, query, stored, memory::forResults)
+                    .map(this::done)
+                    .orElseGet(View::tooLarge);
         }
     }
 
@@ -219,8 +222,14 @@ public final class View implements AutoCloseable {
         return LeaseRows.lease(stored, id);
     }
 
-    public List<Bytes> leaseKeys(long id) {
-        return LeaseRows.keys(stored, id);
+    /** Returns the keys that are attached to a lease, unless they are too many for one response. */
+    public Reply<List<Bytes>> leaseKeys(long id) {
+        List<Bytes> keys = LeaseRows.keys(stored, id, Bytes.EMPTY, LEASE_KEYS_BYTES_MAX);
+        return keys.isEmpty()
+                        || LeaseRows.keys(stored, id, keys.getLast().successor(), 1)
+                                .isEmpty()
+                ? done(keys)
+                : new Reply.Refused<>(new StoreError.TooLarge(LEASE_KEYS_BYTES_MAX + 1, LEASE_KEYS_BYTES_MAX));
     }
 
     /**
@@ -240,36 +249,23 @@ public final class View implements AutoCloseable {
     /**
      * The changes of a range from a revision on, always whole revisions, about {@code maxBytes} of them. The batch's
      * revision shows how far was scanned, which may be short of this view's even without events: call again from the
-     * next revision.
+     * next revision. It refuses with {@link StoreError.TooManyEvents} if the first revision with events has too many.
      */
     public Reply<Watcher.Batch> changes(long fromRevision, KeyRange range, boolean withPrevious, int maxBytes) {
         if (fromRevision < state.compacted()) {
             return new Reply.Refused<>(new StoreError.Compacted(state.compacted()));
         }
-        List<WatchEvent> events = new ArrayList<>();
-        long polled = closed(range);
-        try (Scan scan = stored.scan(
-                ColumnFamily.CHANGES,
-                Rows.changeKey(Math.min(fromRevision, polled + 1), 0),
-                Rows.changeKey(polled + 1, 0))) {
-            long bytes = 0;
-            long revision = fromRevision;
-            for (int count = 0; scan.isValid(); scan.next(), count++) {
-                long next = Rows.changeRevision(scan.key());
-                if (next != revision && (bytes >= maxBytes || count >= CHANGES_SCANNED_MAX)) {
-                    polled = next - 1;
-                    break;
-                }
-                revision = next;
-                Rows.Change change = Rows.change(scan.key(), scan.value());
-                if (range.contains(change.keyValue().key())) {
-                    WatchEvent event = event(change, withPrevious);
-                    events.add(event);
-                    bytes += size(event);
-                }
-            }
+        // As in etcd, a shard has no previous value for a change at its compacted revision.
+        long previousFrom = !withPrevious ? Long.MAX_VALUE : shard.range().isEmpty() ? 0 : state.compacted() + 1;
+        try (MemoryBudget.Reservation memory = database.heap().reservation()) {
+            return new ChangeReader(stored, range, previousFrom, memory)
+                    .read(fromRevision, closed(range), maxBytes, new Reply.Header(revision(), term()));
         }
-        return done(new Watcher.Batch(events, polled));
+    }
+
+    /** See {@link StoreMachine#exportRows}. */
+    void exportRows(Consumer<byte[]> out) {
+        StateRows.read(stored, out);
     }
 
     /**
@@ -285,26 +281,6 @@ public final class View implements AutoCloseable {
                 }
             }
         }
-    }
-
-    private WatchEvent event(Rows.Change change, boolean withPrevious) {
-        // As in etcd, a shard has no previous value for a change at its compacted revision.
-        boolean kept = shard.range().isEmpty() || change.keyValue().modRevision() > state.compacted();
-        Optional<KeyValue> previous = withPrevious && kept && change.hasPrevious()
-                ? Optional.of(stored.change(change.previousRevision(), change.previousSequence())
-                        .keyValue())
-                : Optional.empty();
-        return new WatchEvent(change.kind(), change.keyValue(), previous);
-    }
-
-    private static long size(WatchEvent event) {
-        return EVENT_OVERHEAD_BYTES
-                + size(event.keyValue())
-                + event.previous().map(View::size).orElse(0L);
-    }
-
-    private static long size(KeyValue keyValue) {
-        return keyValue.key().length() + (long) keyValue.value().length();
     }
 
     @Override

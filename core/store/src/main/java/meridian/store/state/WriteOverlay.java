@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.Invariant;
 import meridian.base.KeyRange;
@@ -14,7 +15,9 @@ import meridian.store.KeyValue;
 import meridian.store.WatchEvent;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
+import meridian.store.rocks.Database;
 import meridian.store.rocks.KeyCursor;
+import meridian.store.rocks.MemoryBudget;
 import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
@@ -24,8 +27,23 @@ import meridian.store.rocks.Version;
 /**
  * The uncommitted key changes of one entry, overlaid on the stored state, so that later commands see the effects of
  * earlier ones.
+ *
+ * <p>Its memory is bounded. When the changes reach the size of a step, they are written to the database and forgotten here. Reads then
+ * find them in the stored state, so no result depends on where a step ends. Readers see nothing before the entry is complete, because they
+ * use a snapshot, and {@link Durability} protects against a crash between the steps.
  */
-final class WriteOverlay implements Values {
+final class WriteOverlay implements Values, AutoCloseable {
+    /** The heap that the objects of one change take, besides its key and values. */
+    private static final int CHANGE_OVERHEAD_BYTES = 400;
+
+    /** A batch's array may be twice as long as its content, and is copied once to write it. */
+    private static final int BATCH_COPIES = 3;
+
+    /** The number of keys that a bulk deletion reads at a time. */
+    private static final int PAGE_KEYS = 1000;
+
+    private static final int PAGE_BYTES = 256 << 10;
+
     private final Stored stored;
     private final BatchBuilder batch;
     private final LeaseOverlay leases;
@@ -33,18 +51,56 @@ final class WriteOverlay implements Values {
     private final List<WatchEvent> events = new ArrayList<>();
     private final StateCounters counters;
     private final boolean withPrevious;
-    private final MemoryBudget responses = MemoryBudget.responses();
-    private final MemoryBudget deletions = MemoryBudget.deletions();
+    private final ResponseLimit responses;
+    private final long stepBytes;
+    private final MemoryBudget.Reservation memory;
+    private final Runnable writeBatch;
+    private long eventBytes;
+    private boolean hasWrittenStep;
     private long writing;
     private int sequence;
+    private Bytes lastKey = Bytes.EMPTY;
+    private int sortedBefore;
 
-    /** @param withPrevious include previous values in the events, which costs a read */
-    WriteOverlay(Stored stored, BatchBuilder batch, StateCounters counters, boolean withPrevious) {
-        this.withPrevious = withPrevious;
+    private WriteOverlay(
+            Stored stored,
+            BatchBuilder batch,
+            State state,
+            MemoryBudget heap,
+            ResponseLimit responses,
+            boolean withPrevious,
+            Runnable writeBatch) {
         this.stored = stored;
         this.batch = batch;
-        this.counters = counters;
+        this.counters = new StateCounters(state);
+        this.stepBytes = heap.stepBytes();
+        this.memory = heap.reservation();
+        this.responses = responses;
+        this.withPrevious = withPrevious;
+        this.writeBatch = writeBatch;
         this.leases = new LeaseOverlay(stored, batch);
+    }
+
+    /**
+     * @param withPrevious include previous values in the events, which costs a read
+     * @param writeBatch writes the batch to the database before the entry is complete
+     */
+    static WriteOverlay ofEntry(
+            Stored stored,
+            BatchBuilder batch,
+            State state,
+            MemoryBudget heap,
+            boolean withPrevious,
+            Runnable writeBatch) {
+        return new WriteOverlay(stored, batch, state, heap, ResponseLimit.ofEntry(), withPrevious, writeBatch);
+    }
+
+    /** Returns an overlay for a read-only transaction. */
+    static WriteOverlay ofRead(Stored stored, Database database, State state) {
+        return new WriteOverlay(
+                stored, database.batch(0), state, database.heap(), ResponseLimit.ofRead(), false, () -> {
+                    throw new IllegalStateException("a read-only transaction has made changes");
+                });
     }
 
     StateCounters counters() {
@@ -55,40 +111,48 @@ final class WriteOverlay implements Values {
         return leases;
     }
 
-    /** The memory budget for this entry's transaction results. */
-    MemoryBudget responses() {
+    ResponseLimit responses() {
         return responses;
     }
 
-    /** The memory budget for this entry's deletions. */
-    MemoryBudget deletions() {
-        return deletions;
+    /** Waits for memory, if results of this size need it. */
+    void reserveForResults(long bytes) {
+        memory.forResults(bytes, MemoryBudget.RESULT_BYTES_MAX);
     }
 
-    /** All changes, in order. */
-    List<WatchEvent> events() {
-        return events;
+    /** Returns all changes in order; empty if some have been written in steps. */
+    Optional<List<WatchEvent>> events() {
+        return hasWrittenStep ? Optional.empty() : Optional.of(events);
     }
 
     /** Subsequent changes use this revision, or the next free one if that is greater. */
     void begin(long revision) {
         writing = Math.max(revision, counters.revision() + 1);
         sequence = 0;
+        lastKey = Bytes.EMPTY;
     }
 
     /** Subsequent changes use exactly this revision. It may be past, and other transactions may have used it too. */
     void beginAt(long revision) {
         writing = revision;
-        sequence = 0;
-        if (revision <= counters.revision()) {
-            while (stored.row(ColumnFamily.CHANGES, Rows.changeKey(revision, sequence))
-                    .isPresent()) {
-                sequence++;
+        sequence = revision > counters.revision() ? 0 : storedChanges(revision) + unwrittenChanges(revision);
+        lastKey = Bytes.EMPTY;
+    }
+
+    private int storedChanges(long revision) {
+        byte[] end = Rows.changeKey(revision + 1, 0);
+        try (Scan scan = stored.scan(ColumnFamily.CHANGES, Rows.changeKey(revision, 0), end)) {
+            if (!scan.isValid()) {
+                return 0;
             }
-            sequence += (int) events.stream()
-                    .filter(event -> event.revision() == revision)
-                    .count();
+            scan.seekBack(end);
+            return Rows.changeSequence(scan.key()) + 1;
         }
+    }
+
+    private int unwrittenChanges(long revision) {
+        return (int)
+                events.stream().filter(event -> event.revision() == revision).count();
     }
 
     /** The revision at which the next change happens. */
@@ -151,8 +215,8 @@ final class WriteOverlay implements Values {
         Slot slot = slot(next.key());
         Optional<Version> previous = slot.now();
         Version written = Version.whole(next, sequence);
-        change(slot, WatchEvent.Kind.PUT, next, Optional.of(written));
         counters.wrote(written, previous.isEmpty());
+        change(slot, WatchEvent.Kind.PUT, next, Optional.of(written));
         return previous;
     }
 
@@ -162,22 +226,60 @@ final class WriteOverlay implements Values {
         Optional<Version> previous = slot.now();
         if (previous.isPresent()) {
             KeyValue gone = new KeyValue(key, Bytes.EMPTY, 0, writing, 0, 0);
-            change(slot, WatchEvent.Kind.DELETE, gone, Optional.empty());
             counters.deleted();
+            change(slot, WatchEvent.Kind.DELETE, gone, Optional.empty());
         }
         return previous;
     }
 
+    /**
+     * Deletes any number of keys in bounded memory, and returns their number.
+     *
+     * @param deleted receives the last version of each key
+     */
+    long delete(KeyRange range, Consumer<Version> deleted) {
+        long count = 0;
+        List<Version> page = firstVersions(range);
+        while (!page.isEmpty()) {
+            for (Version version : page) {
+                // The scan has read the version, which saves a lookup.
+                slots.putIfAbsent(version.keyValue().key(), new Slot(Optional.of(version)));
+                delete(version.keyValue().key()).ifPresent(deleted);
+            }
+            count += page.size();
+            page = firstVersions(new KeyRange(page.getLast().keyValue().key().successor(), range.end()));
+        }
+        return count;
+    }
+
+    /** A deletion reads its keys in pages, because a cursor must not be open while the overlay changes. */
+    private List<Version> firstVersions(KeyRange range) {
+        List<Version> page = new ArrayList<>();
+        try (KeyCursor cursor = cursor(range)) {
+            for (long bytes = 0; page.size() < PAGE_KEYS && bytes < PAGE_BYTES && cursor.next(); ) {
+                page.add(cursor.version());
+                bytes += page.getLast().keyValue().key().length();
+            }
+        }
+        return page;
+    }
+
     private void change(Slot slot, WatchEvent.Kind kind, KeyValue after, Optional<Version> next) {
         Optional<Version> previous = slot.now();
-        events.add(new WatchEvent(kind, after, withPrevious ? previous.map(this::whole) : Optional.empty()));
+        WatchEvent event = new WatchEvent(
+                kind, after, withPrevious && !hasWrittenStep ? previous.map(this::whole) : Optional.empty());
+        events.add(event);
+        eventBytes += CHANGE_OVERHEAD_BYTES + event.bytes();
         previous.ifPresent(this::end);
+        sortedBefore = lastKey.isEmpty() || lastKey.compareTo(after.key()) >= 0 ? 0 : sortedBefore + 1;
+        lastKey = after.key();
         Rows.Change change = new Rows.Change(
                 kind,
                 after,
                 previous.map(Version::revision).orElse(0L),
                 previous.map(Version::sequence).orElse(0),
-                counters.dead());
+                counters.dead(),
+                sortedBefore);
         batch.put(
                 ColumnFamily.CHANGES,
                 Rows.changeKey(writing, sequence++),
@@ -186,6 +288,25 @@ final class WriteOverlay implements Values {
         leases.move(after.key(), previous.map(old -> old.keyValue().lease()).orElse(0L), after.lease());
         slot.replace(next, writing);
         counters.advance(writing);
+        long unwrittenBytes = eventBytes + (long) BATCH_COPIES * batch.length();
+        if (unwrittenBytes < stepBytes) {
+            memory.forChanges(unwrittenBytes);
+        } else {
+            writeStep();
+        }
+    }
+
+    private void writeStep() {
+        finish();
+        writeBatch.run();
+        batch.clear();
+        slots.clear();
+        events.clear();
+        eventBytes = 0;
+        hasWrittenStep = true;
+        leases.changesWritten();
+        counters.changesWritten();
+        memory.changesWritten();
     }
 
     private void end(Version old) {
@@ -242,5 +363,10 @@ final class WriteOverlay implements Values {
                 next -> batch.put(ColumnFamily.LATEST, key.array(), next),
                 () -> batch.delete(ColumnFamily.LATEST, key.array()));
         stored.wrote(key, row);
+    }
+
+    @Override
+    public void close() {
+        memory.close();
     }
 }

@@ -167,7 +167,7 @@ final class RangeWatcher implements Watcher {
                 position = part.isEmpty() ? position : part.getLast().revision();
                 return new Batch(taken, position);
             }
-            left -= Segment.bytes(part);
+            left -= WatchEvent.bytes(part);
             position = Math.max(position, head.revision());
             dropHead();
         }

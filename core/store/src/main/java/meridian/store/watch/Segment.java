@@ -2,7 +2,6 @@ package meridian.store.watch;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import meridian.store.KeyValue;
 import meridian.store.WatchEvent;
 
 /**
@@ -11,9 +10,6 @@ import meridian.store.WatchEvent;
  * <p>One segment is shared by the queues of all matching watchers, so its bytes count once while it is referenced.
  */
 public final class Segment {
-    /** Approximate per-event overhead besides keys and values. */
-    private static final int OVERHEAD = 64;
-
     private final List<WatchEvent> events;
     private final long revision;
     private final long bytes;
@@ -23,7 +19,7 @@ public final class Segment {
     Segment(List<WatchEvent> events, long revision) {
         this.events = events;
         this.revision = revision;
-        this.bytes = bytes(events);
+        this.bytes = WatchEvent.bytes(events);
     }
 
     List<WatchEvent> events() {
@@ -65,7 +61,7 @@ public final class Segment {
             if (i > 0 && events.get(i).revision() != events.get(i - 1).revision()) {
                 whole = i;
             }
-            bytes += bytes(events.get(i));
+            bytes += events.get(i).bytes();
             if (bytes > maxBytes) {
                 return events.subList(0, whole);
             }
@@ -81,23 +77,5 @@ public final class Segment {
             end++;
         }
         return events.subList(0, end);
-    }
-
-    static long bytes(List<WatchEvent> events) {
-        long sum = 0;
-        for (WatchEvent event : events) {
-            sum += bytes(event);
-        }
-        return sum;
-    }
-
-    private static long bytes(WatchEvent event) {
-        return OVERHEAD
-                + bytes(event.keyValue())
-                + event.previous().map(Segment::bytes).orElse(0L);
-    }
-
-    private static long bytes(KeyValue keyValue) {
-        return (long) keyValue.key().length() + keyValue.value().length();
     }
 }

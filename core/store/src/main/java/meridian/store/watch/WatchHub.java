@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>The apply thread only adds an entry's changes to the backlog. The hub's thread takes them out, finds the matching
  * ranges once per change, and offers the same event list to all watchers of a range. A full backlog is cleared, and the
  * hub catches up from the history, once for all watchers, until the backlog suffices again; so its memory is bounded
- * and the watchers do not notice. Only if that history is compacted does each watcher catch up by itself, and those
- * that need it are canceled as compacted.
+ * and the watchers do not notice. Only if that history is compacted, or has a revision with too many events, does each watcher catch up by
+ * itself, and those that cannot are canceled.
  *
  * <p>Watchers also join and leave by messages, so that the index is confined to the hub's thread. The order between
  * those messages and the changes does not matter: see {@link RangeWatcher}. Without watchers, changes are not even
@@ -165,10 +165,10 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
             if (closed || watchers == 0) {
                 return;
             }
-            Segment segment = new Segment(changes.events(), changes.revision());
+            Segment segment = new Segment(changes.events().orElse(List.of()), changes.revision());
             offered = segment.revision();
             boolean lacksPrevious = watchersOfPrevious > 0 && !changes.withPrevious();
-            if (lacksPrevious || !backlog.offer(segment)) {
+            if (lacksPrevious || changes.events().isEmpty() || !backlog.offer(segment)) {
                 dropBacklog(segment.revision());
             }
             wake();
@@ -321,7 +321,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** The history up to here is compacted: each watcher must catch up by itself. */
+    /** The history up to here is compacted or too large to share: each watcher must catch up by itself. */
     private void leap(long revision) {
         index.forEach(groups -> {
             for (WatcherGroup group : groups.values()) {

@@ -26,6 +26,7 @@ import meridian.base.KeyRange;
 import meridian.base.Urgency;
 import meridian.store.Comparison;
 import meridian.store.KeyBrowser;
+import meridian.store.MachineFixture;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
 import meridian.store.Reply;
@@ -37,6 +38,8 @@ import meridian.store.Transaction;
 import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
+import meridian.store.feed.FeedStore;
+import meridian.store.feed.LocalFeedStore;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.Part;
 import meridian.store.state.ShardCommand;
@@ -65,6 +68,10 @@ class RoutedStoreTest {
     }
 
     private void open(Path folder, Duration timeout) {
+        open(folder, timeout, QUEUED_BYTES_MAX);
+    }
+
+    private void open(Path folder, Duration timeout, long queuedBytesMax) {
         StoreConfig usual = StoreConfig.DEFAULT;
         StoreConfig.Requests requests = usual.requests();
         fixture = new ShardsFixture(
@@ -76,11 +83,12 @@ class RoutedStoreTest {
                                 requests.bytesMax(),
                                 requests.outstandingMax(),
                                 timeout,
+                                requests.deleteTimeout(),
                                 requests.backoffMin(),
                                 requests.backoffMax()),
                         usual.reads(),
                         usual.leases(),
-                        new StoreConfig.Watches(20, 1000, 1000, QUEUED_BYTES_MAX, 1000, 1000),
+                        new StoreConfig.Watches(20, 1000, 1000, queuedBytesMax, 1000, 1000),
                         Duration.ZERO,
                         0));
         sharded = fixture.space("sharded", "m/5");
@@ -394,5 +402,65 @@ class RoutedStoreTest {
 
         assertThat(value(fixture.group(3).store().browser().list(query).join()).keys())
                 .hasSize(1);
+    }
+
+    /** Writes keys of 100 kB on both sides of the split, so that a few hundred events are too many. */
+    private static void putLongKeys(Store store, int eachSide) {
+        for (int i = 0; i < eachSide; i++) {
+            String rest = i + "x".repeat(100_000);
+            value(put(store, "m/1" + rest));
+            value(put(store, "m/7" + rest));
+        }
+    }
+
+    private static long deleteAll(Store store) {
+        Operation delete = new Operation.Delete(KeyRange.prefix(bytes("m/")), false);
+        return MachineFixture.revision(store.transact(Transaction.of(delete)).join());
+    }
+
+    /** With 100 keys on each side, the limit is exceeded only by both shards together. */
+    @ParameterizedTest
+    @CsvSource({"100", "200"})
+    void a_watch_ends_at_a_revision_with_too_many_events_after_it_has_delivered_the_earlier_ones(
+            int eachSide, @TempDir Path folder) throws InterruptedException {
+        fixture.close();
+        open(folder, StoreConfig.DEFAULT.requests().timeout(), 64 << 20);
+        putLongKeys(sharded, eachSide);
+        long before = MachineFixture.revision(put(sharded, "m/8"));
+        long deletion = deleteAll(sharded);
+
+        try (Watcher watcher = watch(sharded, "m/", before)) {
+            assertThat(next(watcher)).containsExactly("m/8");
+            assertThat(next(watcher)).isEmpty();
+            assertThat(watcher.ending().orElseThrow())
+                    .isInstanceOfSatisfying(
+                            StoreError.TooManyEvents.class,
+                            error -> assertThat(error.revision()).isEqualTo(deletion));
+        }
+    }
+
+    @Test
+    void a_feed_reads_a_revision_with_too_many_events_in_pages(@TempDir Path folder) throws Exception {
+        fixture.close();
+        open(folder, StoreConfig.DEFAULT.requests().timeout(), 64 << 20);
+        putLongKeys(sharded, 200);
+        long before = MachineFixture.revision(put(sharded, "m/8"));
+        long deletion = deleteAll(sharded);
+        value(put(sharded, "m/9"));
+        FeedStore feed = new LocalFeedStore(sharded);
+        KeyRange rest = KeyRange.prefix(bytes("m/"));
+
+        FeedStore.Page page = feed.read(new FeedStore.Query("", FeedStore.Kind.WATCH_ALL, rest, before));
+        assertThat(page).isEqualTo(new FeedStore.Page(List.of(), deletion - 1, false, true));
+        List<Bytes> deleted = new ArrayList<>();
+        do {
+            page = feed.read(new FeedStore.Query("", FeedStore.Kind.IN_REVISION, rest, deletion));
+            page.changes().forEach(change -> deleted.add(change.key()));
+            rest = new KeyRange(deleted.getLast().successor(), rest.end());
+        } while (page.incomplete());
+
+        assertThat(deleted.stream().distinct().count())
+                .isEqualTo(deleted.size())
+                .isEqualTo(401);
     }
 }

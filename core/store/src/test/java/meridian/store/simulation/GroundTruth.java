@@ -71,7 +71,7 @@ final class GroundTruth {
     }
 
     private void learn(AppliedListener.Changes changes) {
-        for (WatchEvent event : changes.events()) {
+        for (WatchEvent event : changes.events().orElseThrow()) {
             long last = revisions.isEmpty() ? 0 : revisions.lastKey();
             if (event.revision() < last) {
                 throw new AssertionError("revision " + event.revision() + " comes after " + last);
@@ -84,7 +84,7 @@ final class GroundTruth {
         }
         for (long id : changes.leasesEnded()) {
             ended.put(id, simulation.now());
-            changes.events().stream()
+            changes.events().orElseThrow().stream()
                     .filter(it -> it.kind() == WatchEvent.Kind.DELETE)
                     .filter(it -> it.previous().map(KeyValue::lease).orElse(0L) == id)
                     .reduce((_, last) -> last)

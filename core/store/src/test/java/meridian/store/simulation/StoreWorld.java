@@ -57,7 +57,14 @@ final class StoreWorld implements AutoCloseable {
         Duration timeout = Duration.ofSeconds(3);
         return new StoreConfig(
                 new StoreConfig.Requests(
-                        128, 10_000, 1 << 20, 6, timeout, Duration.ofMillis(10), Duration.ofMillis(250)),
+                        128,
+                        10_000,
+                        1 << 20,
+                        6,
+                        timeout,
+                        timeout.multipliedBy(2),
+                        Duration.ofMillis(10),
+                        Duration.ofMillis(250)),
                 new StoreConfig.Reads(4, 100),
                 new StoreConfig.Leases(Duration.ofSeconds(2), Duration.ofMillis(200), 2, 100),
                 new StoreConfig.Watches(100, 6, 400, 2_000, 8, 600),

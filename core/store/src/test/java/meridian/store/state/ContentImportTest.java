@@ -1,6 +1,7 @@
 package meridian.store.state;
 
 import static meridian.store.MachineFixture.bytes;
+import static meridian.store.MachineFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +81,8 @@ class ContentImportTest {
             assertThat(after.compactedRevision()).isEqualTo(before.compactedRevision());
             assertThat(after.leases()).isEqualTo(before.leases());
             before.leases()
-                    .forEach(lease -> assertThat(after.leaseKeys(lease.id())).isEqualTo(before.leaseKeys(lease.id())));
+                    .forEach(lease -> assertThat(value(after.leaseKeys(lease.id())))
+                            .isEqualTo(value(before.leaseKeys(lease.id()))));
             assertThat(after.access().asChanges()).isEqualTo(before.access().asChanges());
             for (int i = 0; i < 20; i++) {
                 RangeQuery query = random.query();

@@ -310,7 +310,7 @@ class ShardMachineTest {
                     value(view.read(ALL)),
                     value(view.changes(1, KeyRange.ALL, true, 1 << 20)).events(),
                     view.history(bytes("changed"), 9),
-                    view.leaseKeys(5),
+                    value(view.leaseKeys(5)),
                     view.lease(5).isPresent(),
                     view.size(),
                     view.state().keys());

@@ -388,7 +388,7 @@ class StoreMachineTest {
         store.put("a", "2");
 
         assertThat(received).hasSize(2);
-        assertThat(received.get(1).events()).singleElement().satisfies(event -> {
+        assertThat(received.get(1).events().orElseThrow()).singleElement().satisfies(event -> {
             assertThat(event.kind()).isEqualTo(WatchEvent.Kind.PUT);
             assertThat(event.keyValue().value()).isEqualTo(bytes("2"));
             assertThat(event.previous().orElseThrow().value()).isEqualTo(bytes("1"));

@@ -11,7 +11,7 @@ import meridian.store.WatchEvent;
 import org.junit.jupiter.api.Test;
 
 class SegmentTest {
-    private static final long EACH = Segment.bytes(events(1));
+    private static final long EACH = WatchEvent.bytes(events(1));
 
     @Test
     void a_batch_ends_between_revisions() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -266,7 +267,8 @@ class WatchHubTest {
     void a_late_watcher_gets_previous_values_from_the_history() {
         Watcher watcher = hub.watch(query(KeyRange.ALL, 0, true), called::add);
         List<WatchEvent> events = new EventFilter(true, true, false).apply(history.write("a"));
-        hub.applied(new AppliedListener.Changes(history.revision(), 1, events, false, List.of(), List.of()));
+        hub.applied(
+                new AppliedListener.Changes(history.revision(), 1, Optional.of(events), false, List.of(), List.of()));
         settle();
         assertThat(watcher.poll(PLENTY).events())
                 .singleElement()
@@ -280,7 +282,7 @@ class WatchHubTest {
         List<WatchEvent> entry = new ArrayList<>(history.write("a"));
         entry.addAll(history.write("b"));
         entry.addAll(history.write("c"));
-        hub.applied(new AppliedListener.Changes(history.revision(), 1, entry, true, List.of(), List.of()));
+        hub.applied(new AppliedListener.Changes(history.revision(), 1, Optional.of(entry), true, List.of(), List.of()));
         settle();
         assertThat(keys(watcher.poll(1))).containsExactly("a@2");
         assertThat(keys(watcher.poll(PLENTY))).containsExactly("b@3", "c@4");
@@ -484,7 +486,8 @@ class WatchHubTest {
 
     private void write(String... keys) {
         List<WatchEvent> events = history.write(keys);
-        hub.applied(new AppliedListener.Changes(history.revision(), 1, events, true, List.of(), List.of()));
+        hub.applied(
+                new AppliedListener.Changes(history.revision(), 1, Optional.of(events), true, List.of(), List.of()));
     }
 
     private void settle() {

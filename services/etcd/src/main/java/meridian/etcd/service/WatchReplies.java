@@ -50,6 +50,10 @@ public final class WatchReplies {
         WatchResponse.Builder response = response(watch.id, watch.seen).setCanceled(true);
         if (error instanceof StoreError.Compacted(long compactedRevision)) {
             response.setCompactRevision(compactedRevision);
+        } else if (error instanceof StoreError.TooManyEvents(long revision, var _)) {
+            // After a compaction, etcd's clients read the keys again. After other errors, they would retry the same
+            // revision.
+            response.setCompactRevision(revision + 1);
         }
         Status status = EtcdErrors.of(error);
         return response.setCancelReason(

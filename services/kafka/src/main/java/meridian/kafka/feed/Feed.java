@@ -150,7 +150,23 @@ final class Feed implements AutoCloseable {
             } else if (!page.changes().isEmpty()) {
                 send(admin, producer, page, reached);
             }
-            reached = page.revision();
+            reached = page.isNextLarge() ? sendRevision(admin, producer, page.revision() + 1) : page.revision();
+        }
+    }
+
+    /** Sends a revision with very many changes, and returns it. One transaction for all of them could time out, so each page has its own. */
+    private long sendRevision(Admin admin, KafkaProducer<byte[], byte[]> producer, long revision)
+            throws InterruptedException, ExecutionException {
+        KeyRange rest = source.range();
+        while (true) {
+            Page page = store.read(new Query(source.space(), Kind.IN_REVISION, rest, revision));
+            producer.beginTransaction();
+            produce(admin, producer, page.changes());
+            commit(producer, page.incomplete() ? revision - 1 : revision);
+            if (!page.incomplete()) {
+                return revision;
+            }
+            rest = new KeyRange(page.changes().getLast().key().successor(), rest.end());
         }
     }
 

@@ -13,28 +13,29 @@ import org.jspecify.annotations.Nullable;
 record KeyExtractor(String name, Source source, NodeClient node) implements Extractor {
     @Override
     public void run(Staging staging) {
-        long revision = staging.position().map(Long::valueOf).orElseGet(() -> snapshot(staging));
+        long revision = staging.position().map(Long::valueOf).orElseGet(() -> copyPages(staging, 0, true));
         staging.commit(Long.toString(revision));
         while (!source.isBounded()) {
-            WorkerApi.KeyPage page = copy(staging, revision, null);
+            WorkerApi.KeyPage page = copy(staging, revision, null, false);
             if (page.incomplete()) {
                 throw PipelineException.positionLost("The changes after revision " + revision + " have been compacted");
             }
-            revision = page.revision();
+            revision = page.isNextLarge() ? copyPages(staging, page.revision() + 1, false) : page.revision();
             staging.commit(Long.toString(revision));
         }
     }
 
-    private long snapshot(Staging staging) {
-        WorkerApi.KeyPage page = copy(staging, 0, Bytes.EMPTY);
+    private long copyPages(Staging staging, long revision, boolean isSnapshot) {
+        WorkerApi.KeyPage page = copy(staging, revision, Bytes.EMPTY, isSnapshot);
         while (page.incomplete()) {
-            page = copy(staging, page.revision(), page.changes().getLast().key().successor());
+            page = copy(staging, page.revision(), page.changes().getLast().key().successor(), isSnapshot);
         }
         return page.revision();
     }
 
-    private WorkerApi.KeyPage copy(Staging staging, long revision, @Nullable Bytes from) {
-        WorkerApi.KeyPage page = node.call(WorkerApi.READ_KEYS, new WorkerApi.KeyQuery(name, revision, from));
+    private WorkerApi.KeyPage copy(Staging staging, long revision, @Nullable Bytes from, boolean isSnapshot) {
+        WorkerApi.KeyPage page =
+                node.call(WorkerApi.READ_KEYS, new WorkerApi.KeyQuery(name, revision, from, isSnapshot));
         for (WorkerApi.KeyChange change : page.changes()) {
             ObjectNode record = change.value() == null
                     ? JSON.createObjectNode()
