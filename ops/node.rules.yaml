@@ -192,6 +192,12 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the heap of {{ $labels.instance }} is in use after garbage collection"
           description: "The node will slow down and then run out of memory. Increase the heap or lower `cache.memory`."
+      - alert: MeridianUnexpectedErrors
+        expr: increase(meridian_unexpected_errors_total[15m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has met a bug"
+          description: "An unexpected exception has failed a request or restarted a thread. Search its log for `failed unexpectedly`, and report the stack trace."
       - alert: MeridianPausesLong
         expr: sum by (cluster, instance) (rate(jvm_gc_pause_seconds_sum{job=~"meridian.*"}[5m])) > 0.1
         for: 10m

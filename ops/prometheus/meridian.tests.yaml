@@ -296,6 +296,16 @@ tests:
         eval_time: 43m
         exp_samples: [{labels: '{alertname="MeridianMemoryTight"}', value: 1}]
 
+  - name: a request meets a bug
+    interval: 1m
+    input_series:
+      - {series: 'meridian_unexpected_errors_total{job="meridian", cluster="c", instance="n1"}', values: '0x30 1x30'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 33m
+        exp_samples: [{labels: '{alertname="MeridianUnexpectedErrors"}', value: 1}]
+
   - name: garbage collection takes the time
     interval: 1m
     input_series:

@@ -5,11 +5,14 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
@@ -31,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,7 +54,7 @@ final class ArchitectureRules {
             Map.entry("store", List.of("base", "server", "access", "raft", "paxos")),
             Map.entry("command", List.of("protocol", "base")),
             Map.entry("component", List.of("base", "server", "access", "net", "store", "command", "cluster")),
-            Map.entry("cluster", List.of("base", "net", "raft", "store")),
+            Map.entry("cluster", List.of("base", "server", "net", "raft", "store")),
             Map.entry("time", List.of("base", "server", "net", "command", "cluster", "component")),
             Map.entry(
                     "coordination",
@@ -364,6 +370,36 @@ final class ArchitectureRules {
             .orShould()
             .callMethod(Thread.class, "sleep", Duration.class);
 
+    /** The code that runs in a node or a gateway, rather than in a command, a client or a child process. */
+    private static final DescribedPredicate<JavaClass> SERVER_CODE = resideInAPackage("meridian..")
+            .and(not(resideInAnyPackage(
+                    "meridian.base..",
+                    "meridian.cli..",
+                    "meridian.client..",
+                    "meridian.main..",
+                    "meridian.command..",
+                    "meridian.zookeeper.process..")))
+            .and(not(resideInAPackage("meridian..command..").and(not(resideInAPackage("meridian.cache..")))))
+            .and(not(named("meridian.kafka.BrokerMain")));
+
+    /** {@code Tasks} decides what an exception does. {@code NodeProcess} starts the threads that stop the node. */
+    static final ArchRule WORK_STARTS_THROUGH_TASKS = noClasses()
+            .that(SERVER_CODE.and(not(named("meridian.server.Tasks", "meridian.node.NodeProcess"))))
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe("starts work without Tasks", ArchitectureRules::startsWork));
+
+    /** Netty catches what a handler throws, so the handler must count it. */
+    static final ArchRule HANDLERS_REPORT_THEIR_EXCEPTIONS = methods()
+            .that()
+            .haveName("exceptionCaught")
+            .and()
+            .areDeclaredInClassesThat(SERVER_CODE)
+            .should(ArchCondition.from(DescribedPredicate.<JavaMethod>describe(
+                    "call Tasks.report",
+                    method -> method.getMethodCallsFromSelf().stream()
+                            .anyMatch(call ->
+                                    call.getTarget().getFullName().startsWith("meridian.server.Tasks.report(")))));
+
     static final ArchRule NO_STATIC_STATE = noFields()
             .that()
             .areDeclaredInClassesThat(resideInAPackage("meridian.."))
@@ -384,6 +420,16 @@ final class ArchitectureRules {
             classes().that(resideInAPackage("meridian..")).should(beInMarkedPackage());
 
     private ArchitectureRules() {}
+
+    private static boolean startsWork(JavaAccess<?> access) {
+        String name = access.getName();
+        JavaClass owner = access.getTargetOwner();
+        boolean hasFactory = access.getTarget().getFullName().contains("ThreadFactory");
+        return (owner.isEquivalentTo(Thread.class) && name.matches("<init>|ofVirtual|ofPlatform|startVirtualThread"))
+                || (owner.isEquivalentTo(CompletableFuture.class) && name.matches("supplyAsync|runAsync|completeAsync"))
+                || (owner.isEquivalentTo(Executors.class) && !hasFactory)
+                || (owner.isAssignableTo(ThreadPoolExecutor.class) && name.equals("<init>") && !hasFactory);
+    }
 
     private static ArchRule onlyIn(String packageName, String... libraries) {
         return noClasses()

@@ -9,6 +9,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
 import meridian.base.canary.ReachesUp;
 import meridian.cli.canary.Serves;
+import meridian.store.StartsThread;
 import meridian.store.canary.Applier;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,11 @@ class ArchitectureRulesTest {
                         ArchitectureRules.THE_DISK_IS_REACHED_THROUGH_ITS_PORT,
                         RuleViolations.WritesFiles.class),
                 rule("state machines compute", ArchitectureRules.STATE_MACHINES_COMPUTE, Applier.class),
+                rule("work starts through Tasks", ArchitectureRules.WORK_STARTS_THROUGH_TASKS, StartsThread.class),
+                rule(
+                        "handlers report their exceptions",
+                        ArchitectureRules.HANDLERS_REPORT_THEIR_EXCEPTIONS,
+                        StartsThread.class),
                 rule("no sleep", ArchitectureRules.NO_SLEEP, RuleViolations.Sleeps.class),
                 rule("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
                 rule("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.base.AddressBlock;
 import meridian.base.Limit;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +47,8 @@ public final class FairExecutor implements AutoCloseable {
         void run() {
             try {
                 result.complete(work.get());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
+                Tasks.report(e);
                 result.completeExceptionally(e);
             }
         }

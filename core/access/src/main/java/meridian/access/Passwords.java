@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import meridian.base.AddressBlock;
 import meridian.base.ByteWriter;
 import meridian.base.Randomness;
+import meridian.server.Tasks;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
@@ -35,10 +36,8 @@ public final class Passwords implements AutoCloseable {
 
     public Passwords(AccessConfig config, Randomness randomness) {
         this.randomness = randomness;
-        this.threads = new FairExecutor(
-                config.hashingThreads(),
-                config.hashingWaiting(),
-                Thread.ofPlatform().daemon().name("store-passwords-", 0).factory());
+        this.threads =
+                new FairExecutor(config.hashingThreads(), config.hashingWaiting(), Tasks.threads("store-passwords-"));
     }
 
     private record Cost(int kibibytes, int passes, int lanes) {}

@@ -55,12 +55,24 @@ public final class SerialTask {
 
     private void run(boolean mayBlock) {
         int responded = signals.get();
-        if (turn.take(mayBlock)) {
+        if (take(mayBlock, responded)) {
             // The signals are kept, so that no other turn starts before this one.
             blocking.execute(this::runBlocking);
         } else if (mayBlock || signals.addAndGet(-responded) != 0) {
             // A blocking turn skips all non-blocking work, whenever that arrived.
             usual.execute(this::runUsual);
+        }
+    }
+
+    /** A turn that throws must not prevent the turns for later signals. */
+    private boolean take(boolean mayBlock, int responded) {
+        try {
+            return turn.take(mayBlock);
+        } catch (RuntimeException | Error e) {
+            if (signals.addAndGet(-responded) != 0) {
+                usual.execute(this::runUsual);
+            }
+            throw e;
         }
     }
 }

@@ -1,6 +1,7 @@
 package meridian.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +53,21 @@ class SerialTaskTest {
         hasToBlock = false;
         loop.remove().run();
         turns.signal();
+        assertThat(loop).hasSize(1);
+    }
+
+    @Test
+    void a_turn_that_throws_does_not_prevent_the_next() {
+        SerialTask failing = SerialTask.of(
+                () -> {
+                    throw new IllegalStateException();
+                },
+                loop::add);
+        failing.signal();
+        assertThatIllegalStateException().isThrownBy(loop.remove()::run);
+
+        failing.signal();
+
         assertThat(loop).hasSize(1);
     }
 }

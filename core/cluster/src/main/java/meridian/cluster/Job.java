@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import meridian.base.Backoff;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -133,7 +134,8 @@ public final class Job implements AutoCloseable {
             }
         } catch (ExecutionException e) {
             failure = Objects.requireNonNullElse(e.getCause(), e);
-        } catch (InterruptedException | RuntimeException e) {
+        } catch (InterruptedException | RuntimeException | Error e) {
+            Tasks.report(e);
             failure = e;
         } finally {
             leave(failure);

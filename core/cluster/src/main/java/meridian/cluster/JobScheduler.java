@@ -11,15 +11,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Randomness;
+import meridian.server.Tasks;
 
 /** The threads of all jobs of a node: one timer, and a worker for each job that is running. */
 public final class JobScheduler implements AutoCloseable {
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("job-timer").daemon().factory());
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, Tasks.threads("job-timer"));
 
     /** Not virtual: RocksDB and file I/O would pin their carriers. */
-    private final ExecutorService workers = Executors.newCachedThreadPool(
-            Thread.ofPlatform().name("job-", 0).daemon().factory());
+    private final ExecutorService workers = Executors.newCachedThreadPool(Tasks.threads("job-"));
 
     /** The jobs that wait for this node to lead the default space. Confined to the timer. */
     private final Set<Job> standby = new HashSet<>();

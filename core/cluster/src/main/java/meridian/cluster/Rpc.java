@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 
 /** A typed call between nodes. Nodes have authenticated each other, so a handler checks no permissions. */
 public final class Rpc<Q, R> {
@@ -98,9 +99,7 @@ public final class Rpc<Q, R> {
     }
 
     private CompletableFuture<byte[]> handle(byte[] request) {
-        return CompletableFuture.supplyAsync(
-                () -> spec.response.encode.apply(handler.handle(spec.request.decode.apply(request))),
-                Thread::startVirtualThread);
+        return Tasks.supply(() -> spec.response.encode.apply(handler.handle(spec.request.decode.apply(request))));
     }
 
     /** The target may be this node. Never retried. */

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
+import meridian.server.Tasks;
 import meridian.store.Comparison;
 import meridian.store.GroupControl;
 import meridian.store.KeyValue;
@@ -148,7 +149,7 @@ public final class SystemState extends Table {
 
     private synchronized CompletableFuture<?> sharedMigration() {
         if (migration.isDone()) {
-            migration = CompletableFuture.runAsync(this::moveKeys, Thread::startVirtualThread);
+            migration = Tasks.run(this::moveKeys);
         }
         return migration;
     }

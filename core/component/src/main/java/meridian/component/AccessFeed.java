@@ -10,6 +10,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.SerialTask;
 import meridian.server.PipeRpc;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +20,7 @@ public final class AccessFeed {
 
     private final PipeRpc child;
     private final NodeContext node;
-    private final SerialTask updates = SerialTask.of(this::update, Thread::startVirtualThread);
+    private final SerialTask updates = SerialTask.of(this::update, Tasks.VIRTUAL);
     private long sentRevision;
     private CompletableFuture<?> lastHeartbeat = CompletableFuture.completedFuture("");
 

@@ -13,6 +13,7 @@ import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 
 /**
  * Disk space alarm: signals components to refuse writes. A node at its disk reserve refuses its own clients. It cannot
@@ -28,8 +29,8 @@ public final class DiskAlarm implements RunningComponent {
     private final Transport transport;
     private final Ticker ticker;
     private final Map<NodeId, Long> raisedNanos = new ConcurrentHashMap<>();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("disk-alarm").daemon().factory());
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Tasks.threads("disk-alarm"));
 
     private volatile boolean atReserve;
     private volatile boolean refusing;

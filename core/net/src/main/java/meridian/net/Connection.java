@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.net.WarningLimiter.Cause;
+import meridian.server.Tasks;
 
 /**
  * An established connection to an identified peer, confined to the link's event loop. Passes incoming messages to the
@@ -104,6 +105,7 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        Tasks.report(failure);
         String reason = Failures.describe(failure);
         if (!(failure instanceof IOException)) {
             link.reportError(Cause.MISBEHAVIOUR, reason);

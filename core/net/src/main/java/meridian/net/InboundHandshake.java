@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.net.Message.Kind;
 import meridian.net.WarningLimiter.Cause;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +105,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext handler, Throwable failure) {
+        Tasks.report(failure);
         end(Cause.BROKEN_HANDSHAKE, Failures.describe(failure));
     }
 

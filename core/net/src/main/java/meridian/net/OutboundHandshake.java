@@ -11,10 +11,10 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +47,7 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
                         most.toMillis(),
                         TimeUnit.MILLISECONDS);
         // Name resolution blocks, so it must not run on an event loop.
-        CompletableFuture.supplyAsync(
-                        () -> new InetSocketAddress(target.host(), target.port()), Thread::startVirtualThread)
+        Tasks.supply(() -> new InetSocketAddress(target.host(), target.port()))
                 .thenAcceptAsync(found -> connect(target, found), link.loop());
     }
 
@@ -123,6 +122,7 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext handler, Throwable failure) {
+        Tasks.report(failure);
         fail(Failures.describe(failure));
     }
 

@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,6 +28,7 @@ import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.server.AdminHandler;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,29 +95,23 @@ final class ImpactSurvey implements RunningComponent {
             List<CompletableFuture<List<ResourceImpact>>> parts = new ArrayList<>();
             components.forEach((name, component) -> parts.add(check("component " + name, component::regionImpact)));
             parts.add(check("components of other nodes", this::usedElsewhere));
-            survey = CompletableFuture.supplyAsync(
-                    () -> parts.stream()
-                            .flatMap(part -> part.join().stream())
-                            .sorted(Comparator.comparing(ResourceImpact::name))
-                            .toList(),
-                    Thread::startVirtualThread);
+            survey = Tasks.supply(() -> parts.stream()
+                    .flatMap(part -> part.join().stream())
+                    .sorted(Comparator.comparing(ResourceImpact::name))
+                    .toList());
         }
         return survey;
     }
 
     /** The error is only logged, because it may name resources. */
     private CompletableFuture<List<ResourceImpact>> check(String name, Callable<List<ResourceImpact>> work) {
-        CompletableFuture<List<ResourceImpact>> result = new CompletableFuture<>();
-        Thread thread = Thread.startVirtualThread(() -> {
-            try {
-                result.complete(work.call());
-            } catch (Exception e) {
-                result.completeExceptionally(e);
-            }
-        });
+        ExecutorService thread = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("impact-check"));
+        CompletableFuture<List<ResourceImpact>> result = Tasks.supply(work, thread);
+        thread.shutdown();
+
         return result.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).exceptionally(error -> {
             LOG.debug("Failed to check {}", name, error);
-            thread.interrupt();
+            thread.shutdownNow();
             return List.of(unknown(name, "the check failed or timed out"));
         });
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.base.Environment;
 import meridian.base.Version;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +58,7 @@ public final class NodeProcess {
 
     private int run(Optional<Path> file) {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stopOrderly));
-        Thread.setDefaultUncaughtExceptionHandler(
-                (thread, failure) -> fail("thread " + thread.getName() + " died", failure));
+        Thread.setDefaultUncaughtExceptionHandler(Tasks.handler(this::fail));
         Environment ports = Environment.ofMachine();
         try {
             requireJava();

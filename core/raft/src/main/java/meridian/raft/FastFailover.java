@@ -16,6 +16,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.net.LinkStatus;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -180,7 +181,7 @@ final class FastFailover {
                                 callElection(leader, own.last());
                             }
                         },
-                        Thread::startVirtualThread);
+                        Tasks.VIRTUAL);
     }
 
     private static boolean isAgreed(List<Byte> responses, int voters) {

@@ -161,7 +161,7 @@ final class MachineAdapter extends BaseStateMachine {
                 persists.add(ticker.nanos() - begin);
                 events.persisted();
             } while (!config.limits().unpersistedBytes().allows(bytesUnpersisted.get()));
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             events.failed("the state could not be made durable", e);
         } finally {
             persisting.set(false);

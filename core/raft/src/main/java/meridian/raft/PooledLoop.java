@@ -10,6 +10,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.LongSupplier;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class PooledLoop {
     private static final long IDLE_SECONDS = 5;
     private static final Executor POOL = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            SECONDS,
-            new SynchronousQueue<>(),
-            Thread.ofPlatform().daemon().name("raft-loop-", 1).factory());
-    private static final ScheduledThreadPoolExecutor TIMER = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("raft-loop-timer").factory());
+            0, Integer.MAX_VALUE, IDLE_SECONDS, SECONDS, new SynchronousQueue<>(), Tasks.stateThreads("raft-loop-"));
+    private static final ScheduledThreadPoolExecutor TIMER =
+            new ScheduledThreadPoolExecutor(1, Tasks.threads("raft-loop-timer"));
 
     static {
         TIMER.setRemoveOnCancelPolicy(true);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadFactory;
 import meridian.base.Limit;
+import meridian.server.Tasks;
 import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -78,9 +79,7 @@ public record RaftConfig(
 
     /** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
     ThreadFactory threads(String name) {
-        return secondary
-                ? Thread.ofVirtual().name(name).factory()
-                : Thread.ofPlatform().daemon().name(name).factory();
+        return secondary ? Tasks.virtualThreads(name) : Tasks.threads(name);
     }
 
     Path logFolder() {

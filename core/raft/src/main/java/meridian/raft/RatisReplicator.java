@@ -27,6 +27,7 @@ import meridian.base.Urgency;
 import meridian.net.Transport;
 import meridian.raft.log.DamagedLog;
 import meridian.raft.log.LogCheck;
+import meridian.server.Tasks;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -190,7 +191,7 @@ public final class RatisReplicator implements Replicator {
         failoverCheck.start();
         every(PERSIST_PERIOD, adapter::persistWhatIsNew);
         every(MAINTENANCE_PERIOD, this::maintain);
-        Thread.startVirtualThread(this::join);
+        Tasks.startService("raft-join", this::join);
     }
 
     private void maintain() {
@@ -358,7 +359,7 @@ public final class RatisReplicator implements Replicator {
         long wait = lease.suspend().toNanos();
         Executor afterExpiry = wait == 0
                 ? Runnable::run
-                : CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, Thread::startVirtualThread);
+                : CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, Tasks.VIRTUAL);
         return CompletableFuture.completedFuture(target)
                 .thenComposeAsync(membership::transferLeadership, afterExpiry)
                 .whenComplete((_, _) -> lease.resume());

@@ -1,11 +1,12 @@
 package meridian.raft;
 
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The group of Ratis' threads. Ratis closes its log without waiting for the leader's event thread, which may then fail to read the
- * log. That is no error, and must not stop the node as other uncaught exceptions do.
+ * log. That is no error, and must not stop the node as their other exceptions do.
  */
 final class RatisThreads extends ThreadGroup {
     static final RatisThreads GROUP = new RatisThreads();
@@ -21,7 +22,7 @@ final class RatisThreads extends ThreadGroup {
         if (isAfterClose(error)) {
             LOG.debug("Thread {} used the log after it was closed", thread.getName(), error);
         } else {
-            super.uncaughtException(thread, error);
+            Tasks.stateThreadFailed(thread, error);
         }
     }
 

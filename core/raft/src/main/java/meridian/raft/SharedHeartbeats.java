@@ -9,11 +9,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import meridian.base.OnDemandTimer;
+import meridian.server.Tasks;
 
 /** One timer for the heartbeats of all idle groups. They are sent together, so a link can write them in one batch. */
 final class SharedHeartbeats {
-    private static final ScheduledExecutorService THREAD = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("raft-heartbeat").factory());
+    private static final ScheduledExecutorService THREAD =
+            Executors.newSingleThreadScheduledExecutor(Tasks.threads("raft-heartbeat"));
     private static final Map<Long, SharedHeartbeats> BY_INTERVAL = new ConcurrentHashMap<>();
 
     private final Set<Runnable> senders = ConcurrentHashMap.newKeySet();

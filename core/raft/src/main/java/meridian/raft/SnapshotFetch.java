@@ -12,6 +12,7 @@ import meridian.base.NodeId;
 import meridian.base.OnDemandThread;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ public final class SnapshotFetch implements AutoCloseable {
     }
 
     CompletableFuture<Received> fetch(NodeId from) {
-        return CompletableFuture.supplyAsync(() -> pull(from), puller);
+        return Tasks.supply(() -> pull(from), puller);
     }
 
     private Received pull(NodeId from) {

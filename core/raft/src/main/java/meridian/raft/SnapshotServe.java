@@ -14,6 +14,7 @@ import meridian.base.Disk;
 import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ final class SnapshotServe implements AutoCloseable {
     }
 
     private CompletableFuture<byte[]> onReader(Supplier<byte[]> response) {
-        return CompletableFuture.supplyAsync(response, reader);
+        return Tasks.supply(response::get, reader);
     }
 
     /** Responds with an id, the position, and the files' names and sizes. */

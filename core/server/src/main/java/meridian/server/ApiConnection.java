@@ -221,6 +221,7 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.debug("Closing the connection from {}", channel.remoteAddress(), cause);
         channel.close();
     }

@@ -51,11 +51,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         } else if (CrossSite.isFromAnotherSite(request.headers(), onLoopback)) {
             responder.send(AdminResponse.text(AdminResponse.FORBIDDEN, "Cross-site requests are not allowed."));
         } else {
-            respond(responder, request);
+            respond(context, responder, request);
         }
     }
 
-    private void respond(HttpResponder responder, FullHttpRequest request) {
+    private void respond(ChannelHandlerContext context, HttpResponder responder, FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         AdminHandler page = page(request.method() + " " + uri.path());
         if (page == null) {
@@ -63,14 +63,17 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         AdminRequest question = AdminRequest.of(request, Bytes.wrap(ByteBufUtil.getBytes(request.content())), client);
-        Thread.ofVirtual().name("http " + uri.path()).start(() -> responder.send(respond(page, question)));
+        Tasks.run(() -> responder.send(respond(page, question))).exceptionally(_ -> {
+            context.close();
+            return null;
+        });
     }
 
     private static AdminResponse respond(AdminHandler page, AdminRequest question) {
         try {
             return page.respond(question);
-        } catch (RuntimeException e) {
-            LOG.warn("{} failed", question.path(), e);
+        } catch (RuntimeException | Error e) {
+            Tasks.failed("A request for " + question.path(), e);
             return AdminResponse.text(AdminResponse.UNAVAILABLE, "It failed: " + e.getMessage());
         }
     }
@@ -93,6 +96,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         if (!(cause instanceof IOException)) {
             LOG.debug("a connection to the admin port was closed: {}", cause.toString());
         }

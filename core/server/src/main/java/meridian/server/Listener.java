@@ -146,7 +146,7 @@ public final class Listener implements AutoCloseable {
             String error = PortOwner.refusal(setting, address, e);
             LOG.error("Failed to bind a port; retrying every second: {}", error);
             bindError = Optional.of(error);
-            Thread.ofVirtual().name("bind-" + setting).start(this::retry);
+            Tasks.startService("bind-" + setting, this::retry);
         }
         return this;
     }
@@ -262,6 +262,7 @@ public final class Listener implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             context.close();
         }
     }

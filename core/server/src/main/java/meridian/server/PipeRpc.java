@@ -19,7 +19,6 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,7 +73,7 @@ public final class PipeRpc {
         long id = ids.incrementAndGet();
         CompletableFuture<JsonNode> response = new CompletableFuture<>();
         pending.put(id, response);
-        Thread.startVirtualThread(() -> {
+        Tasks.run(() -> {
             if (ended
                     || !write(JSON.createObjectNode()
                             .put("id", id)
@@ -98,7 +97,7 @@ public final class PipeRpc {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode message = JSON.readTree(line);
                 if (message.has("method")) {
-                    Thread.startVirtualThread(() -> write(invoke(message)));
+                    Tasks.run(() -> write(invoke(message)));
                 } else {
                     Optional.ofNullable(pending.get(message.path("id").asLong()))
                             .ifPresent(call -> complete(call, message));
@@ -125,10 +124,12 @@ public final class PipeRpc {
         ObjectNode response =
                 JSON.createObjectNode().put("id", message.path("id").asLong());
         try {
-            Handler<JsonNode, ?> handler =
-                    Objects.requireNonNull(handlers.get(message.path("method").asText()), "unknown method");
-            return response.putPOJO("result", handler.handle(message.path("request")));
-        } catch (InterruptedException | ExecutionException | RuntimeException | LinkageError e) {
+            Handler<JsonNode, ?> handler = handlers.get(message.path("method").asText());
+            return handler == null
+                    ? response.put("error", "unknown method")
+                    : response.putPOJO("result", handler.handle(message.path("request")));
+        } catch (InterruptedException | ExecutionException | RuntimeException | Error e) {
+            Tasks.report(e);
             return response.put("error", String.valueOf(e.getMessage()));
         }
     }

@@ -12,6 +12,11 @@ final class ProcessMetrics {
     private ProcessMetrics() {}
 
     static void bind(Metrics metrics) {
+        metrics.observe(Tasks::unexpectedErrors)
+                .counter(
+                        "meridian.unexpected.errors",
+                        "Exceptions that indicate a bug, and have failed a request or restarted a thread",
+                        Long::doubleValue);
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system)) {
             return;
         }

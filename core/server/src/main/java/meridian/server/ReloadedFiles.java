@@ -69,7 +69,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
             String setting, Collection<Path> files, Disk disk, Builder<T> builder, Duration interval) {
         ReloadedFiles<T> opened = new ReloadedFiles<>(setting, files, disk, builder);
         if (!files.isEmpty()) {
-            Thread.ofVirtual().name("reload-files").start(() -> opened.watch(interval.toNanos()));
+            Tasks.startService("reload-files", () -> opened.watch(interval.toNanos()));
         }
         return opened;
     }

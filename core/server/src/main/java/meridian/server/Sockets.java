@@ -20,12 +20,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One server's sockets and timers on the process's event loops, which are all closed with it. */
 public final class Sockets implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
     private static final long CLOSING_SECONDS_MAX = 5;
 
     private final EventLoops loops;
@@ -112,8 +109,8 @@ public final class Sockets implements AutoCloseable {
         Runnable careful = () -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
-                LOG.error("a periodic task (every {} ms) failed", pause.toMillis(), e);
+            } catch (RuntimeException | Error e) {
+                Tasks.failed("A periodic task", e);
             }
         };
         timers.add(loop.scheduleWithFixedDelay(careful, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS));

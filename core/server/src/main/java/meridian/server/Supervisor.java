@@ -110,7 +110,7 @@ public final class Supervisor implements AutoCloseable {
         this.program = program;
         this.ports = ports;
         // The kernel sends the parent-death signal when the thread that started the process ends.
-        this.thread = Thread.ofPlatform().name(settings.name).daemon().unstarted(this::run);
+        this.thread = Tasks.platformService(settings.name, this::run);
     }
 
     public static Supervisor start(Settings settings, Program program, Environment ports) {
@@ -207,9 +207,7 @@ public final class Supervisor implements AutoCloseable {
     private Process launch(List<String> command) throws IOException, InterruptedException {
         Process process = program.builder(command).start();
         lastLogLine = "";
-        logEnded = CompletableFuture.runAsync(
-                        () -> copyLog(process),
-                        Thread.ofPlatform().name(settings.name + "-log").daemon()::start)
+        logEnded = Tasks.run(() -> copyLog(process), Tasks.onPlatformThread(settings.name + "-log"))
                 .handle((_, _) -> true);
         LOG.info("Started process {}: pid={}", settings.name, process.pid());
         return process;

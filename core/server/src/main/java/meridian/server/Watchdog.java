@@ -25,8 +25,8 @@ public final class Watchdog implements AutoCloseable {
     private static final int STUCK_POLLS = 7;
 
     private final Set<Probe> probes = ConcurrentHashMap.newKeySet();
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("watchdog").daemon().factory());
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(Tasks.threads("watchdog"));
 
     private record Probe(
             String component,

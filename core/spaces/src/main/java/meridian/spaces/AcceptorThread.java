@@ -21,6 +21,7 @@ import meridian.paxos.AcceptorId;
 import meridian.paxos.PaxosCodec;
 import meridian.paxos.Request;
 import meridian.paxos.Response;
+import meridian.server.Tasks;
 import meridian.store.rocks.RocksRegisters;
 
 /** Runs an acceptor with group commit: the batches of all proposers that wait share one fsync. */
@@ -42,7 +43,7 @@ final class AcceptorThread implements AutoCloseable {
             0,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("paxos-acceptor").factory(),
+            Tasks.stateThreads("paxos-acceptor"),
             new ThreadPoolExecutor.DiscardPolicy());
     private final SerialTask turns = SerialTask.of(this::turn, thread);
     private volatile long retired;

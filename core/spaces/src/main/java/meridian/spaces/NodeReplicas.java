@@ -3,6 +3,7 @@ package meridian.spaces;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.component.NodeContext;
+import meridian.server.Tasks;
 import meridian.store.state.StoreMachine;
 
 /** The replicas in this node's data folder. */
@@ -21,7 +22,7 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
     @Override
     public Opening open(Space space, Group group, Optional<StoreMachine> parent) {
         CompletableFuture<OpenSpace> result = new CompletableFuture<>();
-        Thread thread = Thread.ofPlatform().name("space-open").start(() -> {
+        Thread thread = Tasks.threads("space-open").newThread(() -> {
             try {
                 result.complete(
                         space.paxos().isPresent()
@@ -36,6 +37,7 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
                 result.completeExceptionally(e);
             }
         });
+        thread.start();
         return new Opening(result, thread::interrupt);
     }
 

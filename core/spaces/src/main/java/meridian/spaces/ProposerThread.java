@@ -31,6 +31,7 @@ import meridian.paxos.PaxosCodec;
 import meridian.paxos.ProposerRuntime;
 import meridian.paxos.Request;
 import meridian.paxos.Response;
+import meridian.server.Tasks;
 
 /** Provides a proposer's thread, clocks and links. Concurrent requests to one acceptor are batched into one message. */
 final class ProposerThread implements ProposerRuntime, AutoCloseable {
@@ -45,7 +46,7 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
     private final Consumer<Throwable> fatal;
     private final AtomicReference<Configuration> configuration;
     private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("paxos-proposer").factory(), new ThreadPoolExecutor.DiscardPolicy());
+            1, Tasks.stateThreads("paxos-proposer"), new ThreadPoolExecutor.DiscardPolicy());
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final SerialTask turns = SerialTask.of(this::turn, thread);
     private final Map<Target, Batch> outbox = new HashMap<>();
@@ -113,7 +114,7 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
             }
             outbox.forEach(this::flush);
             outbox.clear();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             fatal.accept(e);
         }
     }

@@ -45,6 +45,7 @@ import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.store.GroupControl;
 import meridian.store.MachineThreads;
 import meridian.store.Reply;
@@ -65,7 +66,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private static final Duration RELEASE_POLL = Duration.ofMillis(100);
 
     private final Semaphore wake = new Semaphore(0);
-    private final Thread thread = Thread.ofVirtual().name("spaces").unstarted(this::run);
+    private final Thread thread = Tasks.service("spaces", this::run);
     private final GroupContext context;
     private final PlacementJob placement;
     private final ProgressPoller census;
@@ -90,14 +91,14 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 new Memo<>(first::catalogue, Catalogue::layout),
                 this::forward,
                 first.store(),
-                new MachineThreads(first.store().reads(), Thread.ofVirtual()),
+                new MachineThreads(first.store().reads(), Tasks.virtualThreads("store-timer")),
                 node.ports());
         this.context = new GroupContext(
                 first,
                 config,
                 this::takeCensus,
                 router,
-                Thread::startVirtualThread,
+                Tasks.VIRTUAL,
                 node.ports().ticker());
         this.host = new GroupHost(
                 context, new NodeReplicas(context, node), node.cluster().self(), wake::release);
@@ -200,8 +201,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                     hasBackup = backup.isPresent();
                     restoring = hasBackup
                             ? census.take().thenCompose(received -> changes.restore(backup.get(), received))
-                            : CompletableFuture.runAsync(
-                                    () -> SpaceBackup.discardUnused(first, node), context.executor());
+                            : Tasks.run(() -> SpaceBackup.discardUnused(first, node), context.executor());
                 }
                 var _ = wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
                 wake.drainPermits();
@@ -278,7 +278,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         return first.control()
                 .catchUp()
                 .thenCompose(current -> current instanceof Reply.Done<Boolean>
-                        ? CompletableFuture.runAsync(() -> awaitRelease(request.getName()), context.executor())
+                        ? Tasks.run(() -> awaitRelease(request.getName()), context.executor())
                                 .thenCompose(_ -> census.take())
                                 .thenCompose(received -> changes.create(request, received))
                         : CompletableFuture.completedFuture(current));

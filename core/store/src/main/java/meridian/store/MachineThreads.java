@@ -6,18 +6,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import meridian.base.OnDemandThread;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import meridian.server.Tasks;
 
 /**
  * Real threads. Readers and hub are platform threads because they mostly call RocksDB, and a virtual thread in native
  * code pins its carrier.
  */
 public final class MachineThreads implements Threads {
-    private static final Logger LOG = LoggerFactory.getLogger(MachineThreads.class);
+
     private static final long IDLE_SECONDS = 30;
 
     private final ScheduledThreadPoolExecutor timer;
@@ -27,9 +27,8 @@ public final class MachineThreads implements Threads {
     private final ExecutorService hub = OnDemandThread.named("store-watch-hub");
 
     /** @param timerThread runs until the store is closed */
-    public MachineThreads(StoreConfig.Reads limits, Thread.Builder timerThread) {
-        timer = new ScheduledThreadPoolExecutor(
-                1, timerThread.name("store-timer").factory());
+    public MachineThreads(StoreConfig.Reads limits, ThreadFactory timerThread) {
+        timer = new ScheduledThreadPoolExecutor(1, timerThread);
         timer.setRemoveOnCancelPolicy(true);
         readers = new ThreadPoolExecutor(
                 limits.threads(),
@@ -37,7 +36,7 @@ public final class MachineThreads implements Threads {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(limits.waitingMax()),
-                Thread.ofPlatform().daemon().name("store-reader-", 0).factory());
+                Tasks.threads("store-reader-"));
         readers.allowCoreThreadTimeOut(true);
     }
 
@@ -54,8 +53,8 @@ public final class MachineThreads implements Threads {
     private static void run(Runnable action) {
         try {
             action.run();
-        } catch (RuntimeException e) {
-            LOG.error("A delayed task failed", e);
+        } catch (RuntimeException | Error e) {
+            Tasks.failed("A delayed task", e);
         }
     }
 

@@ -13,6 +13,7 @@ import meridian.base.Ticker;
 import meridian.raft.Failures;
 import meridian.raft.Position;
 import meridian.raft.Replicator;
+import meridian.server.Tasks;
 import meridian.store.state.History;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
@@ -126,7 +127,7 @@ public final class Reader implements AutoCloseable {
 
     private <T> CompletableFuture<Reply<T>> elsewhere(Supplier<Reply<T>> question) {
         try {
-            return CompletableFuture.supplyAsync(question, threads.readers());
+            return Tasks.supply(question::get, threads.readers());
         } catch (RejectedExecutionException _) {
             return CompletableFuture.completedFuture(
                     closed ? stopping() : new Reply.Refused<>(new StoreError.TooManyRequests(waiting)));

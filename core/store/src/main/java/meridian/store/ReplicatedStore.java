@@ -22,6 +22,7 @@ import meridian.base.Urgency;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
+import meridian.server.Tasks;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.History;
 import meridian.store.state.ResultCodec;
@@ -92,7 +93,7 @@ public final class ReplicatedStore implements Store {
             Clock clock,
             Ticker ticker,
             Randomness randomness) {
-        Threads threads = new MachineThreads(config.reads(), Thread.ofPlatform().daemon());
+        Threads threads = new MachineThreads(config.reads(), Tasks.threads("store-timer"));
         ReplicatedStore store =
                 new ReplicatedStore(machine, replicator, config, access, clock, ticker, randomness, threads);
         store.start();
@@ -105,7 +106,7 @@ public final class ReplicatedStore implements Store {
      */
     public static ReplicatedStore openSecondary(
             StoreMachine machine, Replicator replicator, StoreConfig config, AccessConfig access, Environment ports) {
-        Threads threads = new MachineThreads(config.reads(), Thread.ofVirtual());
+        Threads threads = new MachineThreads(config.reads(), Tasks.virtualThreads("store-timer"));
         ReplicatedStore store = new ReplicatedStore(
                 machine, replicator, config, access, ports.clock(), ports.ticker(), ports.randomness(), threads);
         store.engine.housekeeper.leaveFeatureLevel();

@@ -39,7 +39,8 @@ class ReaderTest {
                 machine,
                 replicator,
                 new MachineThreads(
-                        StoreConfig.DEFAULT.reads(), Thread.ofPlatform().daemon()),
+                        StoreConfig.DEFAULT.reads(),
+                        Thread.ofPlatform().daemon().factory()),
                 StoreConfig.DEFAULT.reads(),
                 () -> nanos);
     }

@@ -17,6 +17,7 @@ import meridian.cluster.Job;
 import meridian.cluster.Rpc;
 import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,7 +78,7 @@ final class Controllers implements AutoCloseable {
         if (waking.add(service)) {
             CompletableFuture.delayedExecutor(WAKE_PAUSE.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> waking.remove(service));
-            Thread.startVirtualThread(() -> targets.stream()
+            Tasks.run(() -> targets.stream()
                     .filter(each -> each.target().gatewayServices().contains(service))
                     .forEach(this::wake));
         }

@@ -20,6 +20,7 @@ import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.server.AdminHandler;
 import meridian.server.MetricSource;
+import meridian.server.Tasks;
 
 /** Autoscaling on one node. Its status and metrics need no login, so they name no target. */
 final class RunningAutoscale implements RunningComponent {
@@ -84,7 +85,7 @@ final class RunningAutoscale implements RunningComponent {
     @Override
     public List<ResourceImpact> regionImpact() {
         List<CompletableFuture<ResourceImpact>> requested = resources.state().all().stream()
-                .map(entry -> CompletableFuture.supplyAsync(() -> survey(entry), Thread::startVirtualThread))
+                .map(entry -> Tasks.supply(() -> survey(entry)))
                 .toList();
         return requested.stream().map(CompletableFuture::join).toList();
     }

@@ -15,6 +15,7 @@ import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.ClientHandler;
 import meridian.cache.cluster.Session;
 import meridian.server.Listener;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection. */
@@ -107,6 +108,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 

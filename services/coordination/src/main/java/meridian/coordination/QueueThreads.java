@@ -8,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import meridian.server.Tasks;
 
 /** Real threads. Platform threads, because the store reads its disk in native code. */
 final class QueueThreads implements Threads {
@@ -15,10 +16,8 @@ final class QueueThreads implements Threads {
     private final ScheduledThreadPoolExecutor timer;
 
     QueueThreads(int threads) {
-        queues = (ThreadPoolExecutor) Executors.newFixedThreadPool(
-                threads, Thread.ofPlatform().name("coordination-", 0).daemon().factory());
-        timer = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().name("coordination-timer").daemon().factory());
+        queues = (ThreadPoolExecutor) Executors.newFixedThreadPool(threads, Tasks.threads("coordination-"));
+        timer = new ScheduledThreadPoolExecutor(1, Tasks.threads("coordination-timer"));
         timer.setRemoveOnCancelPolicy(true);
     }
 
@@ -36,7 +35,8 @@ final class QueueThreads implements Threads {
     @Override
     public Runnable later(Duration pause, Runnable action) {
         try {
-            Future<?> task = timer.schedule(action, pause.toNanos(), TimeUnit.NANOSECONDS);
+            Future<?> task =
+                    timer.schedule(() -> Tasks.run(action, Runnable::run), pause.toNanos(), TimeUnit.NANOSECONDS);
             return () -> task.cancel(false);
         } catch (RejectedExecutionException _) {
             // As above.

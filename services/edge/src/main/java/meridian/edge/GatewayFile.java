@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.server.Tasks;
 import meridian.server.config.ConfigFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,8 +25,8 @@ public final class GatewayFile implements AutoCloseable {
     private final Path file;
     private final Disk disk;
     private final Gateway gateway;
-    private final ScheduledExecutorService looking = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofVirtual().name("edge-config").factory());
+    private final ScheduledExecutorService looking =
+            Executors.newSingleThreadScheduledExecutor(Tasks.virtualThreads("edge-config"));
     private Bytes found;
     private Bytes used;
     private boolean isLost;

@@ -13,6 +13,7 @@ import meridian.cluster.StateFollower;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.server.Tasks;
 import meridian.store.KeyValue;
 import meridian.store.watch.KeyRangeWatcher;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
 final class StoredGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredGateway.class);
 
-    private static final Executor RETRY =
-            CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Thread::startVirtualThread);
+    private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Tasks.VIRTUAL);
 
     private final NodeContext node;
     private final GatewayContext context;

@@ -7,6 +7,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import meridian.server.Tasks;
 
 /**
  * Thread pools for work that must not run on an event loop. Platform threads, because they wait for native disk reads,
@@ -29,7 +30,7 @@ final class BlockingThreads implements AutoCloseable {
     }
 
     private static ThreadPoolExecutor pool(String name, int threads, BlockingQueue<Runnable> queue) {
-        ThreadFactory factory = Thread.ofPlatform().name(name + "-", 0).daemon().factory();
+        ThreadFactory factory = Tasks.threads(name + "-");
         int core = queue instanceof SynchronousQueue ? 0 : threads;
         ThreadPoolExecutor pool = new ThreadPoolExecutor(core, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, factory);
         if (core > 0) {

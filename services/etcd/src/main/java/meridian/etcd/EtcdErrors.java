@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AccessProblem;
 import meridian.base.Outcome;
+import meridian.server.Tasks;
 import meridian.store.NotPermitted;
 import meridian.store.NotSupported;
 import meridian.store.Reply;
@@ -206,7 +207,7 @@ public final class EtcdErrors {
             case NotPermitted refused -> CallOutcome.refused(of(refused.error()));
             case RejectedExecutionException _ -> CallOutcome.refused(TOO_MANY_REQUESTS);
             default -> {
-                LOG.error("a request failed unexpectedly", failure);
+                Tasks.failed("A request", failure);
                 yield CallOutcome.unknown(
                         Status.INTERNAL.withDescription("meridian: internal error, see the node's log"));
             }

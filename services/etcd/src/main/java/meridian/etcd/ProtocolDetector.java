@@ -29,6 +29,7 @@ import meridian.etcd.http.JsonGateway;
 import meridian.server.ConnectionLimit;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -168,6 +169,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.debug("{} got no further than its first bytes", context.channel().remoteAddress(), cause);
         context.close();
     }

@@ -16,6 +16,7 @@ import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Tables;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.Tasks;
 import meridian.store.Store;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
@@ -83,7 +84,7 @@ record LocalObjects(ObjectStore objects, MetadataSpace metadata) implements Obje
 
     @Override
     public Runnable watch(String bucket, Listener listener) {
-        Thread thread = Thread.ofVirtual().name("files-watch").start(() -> {
+        Thread thread = Tasks.startService("files-watch", () -> {
             try {
                 while (!Thread.currentThread().isInterrupted()) {
                     followWhileOpen(bucket, listener);

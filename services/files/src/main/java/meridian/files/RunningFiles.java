@@ -42,6 +42,7 @@ import meridian.s3.S3Error;
 import meridian.s3.Xml;
 import meridian.server.AdminHandler;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
@@ -71,7 +72,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     /** Any client can send an access key that this node does not know. */
     private final Semaphore lookUps = new Semaphore(8);
 
-    private final Thread opener = Thread.ofVirtual().name("files-open").unstarted(this::openAtStart);
+    private final Thread opener = Tasks.service("files-open", this::openAtStart);
     /** @param bytes of this node's chunks, at the last repair pass */
     private record Details(@Nullable String listen, long bytes) {}
 

@@ -33,6 +33,7 @@ import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.ApiServer;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.store.Reply;
 
 /** Appends the JSON of {@code POST /PIPELINE/SOURCE} to the source's topic, whether or not its worker runs. */
@@ -99,21 +100,19 @@ final class Webhooks implements ApiServer.Handler {
         if (!pendingBytes.tryAcquire(cost)) {
             return CompletableFuture.completedFuture(throttle("The node has too many pending requests."));
         }
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        return append(pipeline, source, body);
-                    } catch (HttpException e) {
-                        return e.response();
-                    } catch (Refusal | SystemState.Unavailable e) {
-                        return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()))
-                                .response()
-                                .with("retry-after", "1");
-                    } finally {
-                        pendingBytes.release(cost);
-                    }
-                },
-                Thread::startVirtualThread);
+        return Tasks.supply(() -> {
+            try {
+                return append(pipeline, source, body);
+            } catch (HttpException e) {
+                return e.response();
+            } catch (Refusal | SystemState.Unavailable e) {
+                return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()))
+                        .response()
+                        .with("retry-after", "1");
+            } finally {
+                pendingBytes.release(cost);
+            }
+        });
     }
 
     private AdminResponse append(String pipeline, String source, Bytes body) {

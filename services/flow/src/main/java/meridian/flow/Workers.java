@@ -20,6 +20,7 @@ import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** Starts worker processes from their package. */
 final class Workers {
@@ -103,7 +104,7 @@ final class Workers {
     static PipeRpc connect(Process process, Consumer<PipeRpc> handlers) {
         PipeRpc rpc = new PipeRpc(process.getOutputStream());
         handlers.accept(rpc);
-        Thread.ofPlatform().name("flow-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("flow-pipe"));
         return rpc;
     }
 

@@ -13,6 +13,7 @@ import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +38,7 @@ final class BrokerProcess implements AutoCloseable {
         broker.handle(BrokerApi.READ, query -> feeds.storeOf(query.space()).read(query));
         broker.perform(
                 BrokerApi.DELETE, deletion -> feeds.storeOf(deletion.space()).delete(deletion));
-        Thread.ofPlatform().name("kafka-pipe").daemon().start(() -> broker.serve(process.getInputStream()));
+        Tasks.run(() -> broker.serve(process.getInputStream()), Tasks.onPlatformThread("kafka-pipe"));
     }
 
     /** With the AOT cache of the node's build, if it has one. */

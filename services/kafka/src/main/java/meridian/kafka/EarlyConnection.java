@@ -11,9 +11,9 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import meridian.server.Listener;
+import meridian.server.Tasks;
 
 /** A connection that arrived before the broker was ready. It waits for the broker, and is then relayed to it. */
 final class EarlyConnection extends ChannelInboundHandlerAdapter {
@@ -64,7 +64,7 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
             return;
         }
         byte[] request = ByteBufUtil.getBytes(received, Integer.BYTES, (int) length);
-        CompletableFuture.supplyAsync(() -> ports.responses().to(request, needsLogin), Thread::startVirtualThread)
+        Tasks.supply(() -> ports.responses().to(request, needsLogin))
                 .exceptionally(_ -> Optional.empty())
                 .thenAcceptAsync(
                         response ->
@@ -121,6 +121,7 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 
@@ -150,6 +151,7 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             context.close();
         }
     }

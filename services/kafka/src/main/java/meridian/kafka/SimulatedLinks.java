@@ -15,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kafka.network.RequestChannel;
 import meridian.net.LinkStatus;
+import meridian.server.Tasks;
 import org.apache.kafka.network.BaseRequest;
 import org.apache.kafka.network.Request;
 
@@ -99,7 +100,7 @@ final class SimulatedLinks {
                 channel.closeConnection(request, Map.of());
                 request.releaseBuffer();
             } else if (delay > 0) {
-                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Tasks.VIRTUAL)
                         .execute(() -> deliver(next));
             } else {
                 super.put(next);

@@ -18,6 +18,7 @@ import meridian.base.Machine;
 import meridian.component.Header;
 import meridian.component.Topics;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -32,7 +33,7 @@ final class TopicFetcher {
     private static final Duration WAIT = Duration.ofMillis(500);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Executor AFTER_IDLE_TIME =
-            CompletableFuture.delayedExecutor(30, TimeUnit.SECONDS, Thread::startVirtualThread);
+            CompletableFuture.delayedExecutor(30, TimeUnit.SECONDS, Tasks.VIRTUAL);
 
     private final Map<String, Object> settings;
 

@@ -19,6 +19,7 @@ import meridian.postgres.proxy.Backends;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Installation;
 import meridian.postgres.server.PostgresException;
+import meridian.server.Tasks;
 
 /** Starts and stops the replicas that the catalog places on this node. */
 final class Instances implements AutoCloseable {
@@ -128,7 +129,7 @@ final class Instances implements AutoCloseable {
 
     @Override
     public void close() {
-        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("postgres-stop"))) {
             running.values().forEach(instance -> threads.execute(instance::close));
         }
     }

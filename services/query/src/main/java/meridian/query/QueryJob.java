@@ -15,6 +15,7 @@ import meridian.base.Environment;
 import meridian.base.Ticker;
 import meridian.component.UserApi;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** One task of a user, from its submission until its result has been fetched. */
 final class QueryJob {
@@ -70,7 +71,8 @@ final class QueryJob {
                     new QueryWorkerApi.Run(task, data.toString(), links.toString(), config.memory() / 2),
                     config.timeout());
             afterwards.accept(this);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
+            Tasks.report(e);
             error.complete(String.valueOf(e.getMessage()));
         }
         disk.delete(links);

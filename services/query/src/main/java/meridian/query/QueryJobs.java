@@ -25,6 +25,7 @@ import meridian.component.NodeContext;
 import meridian.component.UserApi;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +45,7 @@ final class QueryJobs implements AutoCloseable {
     private final NodeContext node;
     private final Path folder;
     private final OnDemandTimer checks = new OnDemandTimer(
-            CompletableFuture.delayedExecutor(
-                    CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread),
+            CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Tasks.VIRTUAL),
             this::check);
 
     /** Those whose outcome the client has not fetched yet, by id. */
@@ -138,7 +138,7 @@ final class QueryJobs implements AutoCloseable {
                 queued.remove(job);
                 running.put(job, worker);
                 withFiles.add(job);
-                Thread.startVirtualThread(() -> {
+                Tasks.run(() -> {
                     try {
                         job.run(worker, config);
                     } finally {

@@ -15,6 +15,7 @@ import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
         PipeRpc rpc = new PipeRpc(process.getOutputStream());
         SourceAccess.serve(rpc, () -> Objects.requireNonNull(job, "The query has ended.").access);
-        Thread.ofPlatform().name("query-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("query-pipe"));
         rpc.call(QueryWorkerApi.PROGRESS, true).get();
         ready.complete(rpc);
         return new Supervisor.Instance() {

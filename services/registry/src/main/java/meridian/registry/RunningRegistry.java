@@ -46,6 +46,7 @@ import meridian.server.AdminHandler;
 import meridian.server.ApiServer;
 import meridian.server.MetricSource;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** The registry on one node. Until a client of any node uses it, it only listens, and writes nothing. */
@@ -182,7 +183,7 @@ final class RunningRegistry implements RunningComponent {
                                     : self.run()
                                             .thenCompose(_ -> registerSelf.callAll(true, START_TIMEOUT))
                                             .thenCompose(_ -> replica.catchUp()),
-                            Thread::startVirtualThread)
+                            Tasks.VIRTUAL)
                     .thenRun(topology::refresh);
             ready = known;
         }

@@ -16,6 +16,7 @@ import meridian.base.Ticker;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,8 +40,8 @@ final class PeerClocks implements AutoCloseable {
     private final Predicate<NodeId> isMember;
     private final Timekeeper time;
     private final Ticker ticker;
-    private final ScheduledExecutorService rounds = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().daemon().name("peer-clocks").factory());
+    private final ScheduledExecutorService rounds =
+            Executors.newSingleThreadScheduledExecutor(Tasks.threads("peer-clocks"));
 
     private PeerClocks(Transport transport, Predicate<NodeId> isMember, Timekeeper time, Ticker ticker) {
         this.isMember = isMember;

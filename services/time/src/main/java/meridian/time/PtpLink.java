@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import meridian.base.Randomness;
+import meridian.server.Tasks;
 import meridian.time.ptp.PtpPort;
 import meridian.time.ptp.PtpTransport;
 import meridian.time.ptp.Stamp;
@@ -89,8 +90,8 @@ final class PtpLink implements AutoCloseable {
         DatagramSocket general = network.join(network.generalPort());
         general.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
         PtpLink link = new PtpLink(network, config, time, clocks, events, general, randomness);
-        Thread.ofPlatform().daemon().name("time-ptp-events").start(link::receiveEvents);
-        Thread.ofPlatform().daemon().name("time-ptp-general").start(link::receiveGeneral);
+        Tasks.platformService("time-ptp-events", link::receiveEvents).start();
+        Tasks.platformService("time-ptp-general", link::receiveGeneral).start();
         return link;
     }
 
@@ -101,8 +102,9 @@ final class PtpLink implements AutoCloseable {
                 : new PlainEventSocket(network, clocks.ticker());
     }
 
+    /** An exception leaves the socket open, because the thread then runs this again. */
     private void receiveEvents() {
-        try (events) {
+        try {
             while (!isClosed) {
                 events.await(POLL_INTERVAL);
                 synchronized (port) {
@@ -117,6 +119,7 @@ final class PtpLink implements AutoCloseable {
                     port.live(clocks.ticker().nanos());
                 }
             }
+            events.close();
         } catch (IOException e) {
             log.error("Stopped receiving PTP on {}", network.card().getName(), e);
         }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import meridian.server.Tasks;
 import meridian.time.socket.StampClock;
 
 /** The last day's offsets and bounds, for plots. */
@@ -25,7 +26,7 @@ final class TimeHistory implements AutoCloseable {
     }
 
     void start() {
-        Thread.ofVirtual().name("time-history").start(this::run);
+        Tasks.startService("time-history", this::run);
     }
 
     private void run() {

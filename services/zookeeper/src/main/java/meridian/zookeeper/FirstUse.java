@@ -18,6 +18,7 @@ import meridian.server.Listener;
 import meridian.server.PortConfig;
 import meridian.server.RelayHandler;
 import meridian.server.Sockets;
+import meridian.server.Tasks;
 
 /** Has the client port until the server serves for the first time. The connections that have waited for that are relayed to it. */
 final class FirstUse implements AutoCloseable {
@@ -72,6 +73,7 @@ final class FirstUse implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             context.close();
         }
     }

@@ -17,6 +17,7 @@ import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import meridian.zookeeper.process.ServerMain;
 
 /** Starts ZooKeeper's process, and is the node's only way to it. */
@@ -64,7 +65,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
         PipeRpc rpc = new PipeRpc(process.getOutputStream());
         Child started = new Child(rpc, new AccessFeed(rpc, node));
-        Thread.ofPlatform().name("zookeeper-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("zookeeper-pipe"));
         child = Optional.of(started);
         started.access.start();
         rpc.call(ServerApi.START, launch).get();

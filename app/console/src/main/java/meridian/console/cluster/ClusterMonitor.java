@@ -12,6 +12,7 @@ import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.console.Json;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +55,7 @@ public final class ClusterMonitor implements AutoCloseable {
         this.view = memory.read(name, cluster.self().node().name());
         this.started = ports.ticker().nanos();
         this.watchedAt = started - WATCHED.toNanos();
-        this.thread = Thread.ofVirtual().name("console-watch").unstarted(this::run);
+        this.thread = Tasks.service("console-watch", this::run);
     }
 
     /** @param questions queries for {@code facts} */

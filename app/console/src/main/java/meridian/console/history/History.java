@@ -13,6 +13,7 @@ import meridian.base.Environment;
 import meridian.component.Chart;
 import meridian.component.Meters;
 import meridian.server.Metrics;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,7 @@ public final class History implements AutoCloseable {
         this.reader = new ChartSampler(metrics.registry(), charts);
         this.metrics = metrics;
         this.ports = ports;
-        this.thread = Thread.ofVirtual().name("console-history").unstarted(this::run);
+        this.thread = Tasks.service("console-history", this::run);
     }
 
     public static History start(

@@ -18,6 +18,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import meridian.server.Tasks;
 
 /** The received but unread data of a connection. */
 final class Inbound extends ChannelInboundHandlerAdapter {
@@ -157,6 +158,7 @@ final class Inbound extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 }

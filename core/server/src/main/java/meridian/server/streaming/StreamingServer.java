@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import meridian.base.Ticker;
 import meridian.server.FewHeaders;
 import meridian.server.Listener;
+import meridian.server.Tasks;
 
 /**
  * Streaming HTTP server: event loops read headers and bodies, and a pool thread serves each request, with backpressure
@@ -41,7 +42,7 @@ public final class StreamingServer implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(CONNECTIONS_MAX),
-                Thread.ofPlatform().name("http-", 0).factory());
+                Tasks.threads("http-"));
         threads.allowCoreThreadTimeOut(true);
         BooleanSupplier saturated = () -> !threads.getQueue().isEmpty() && threads.getActiveCount() == requestsMax;
         listener.accept(client -> client.channel()

@@ -25,6 +25,7 @@ import meridian.raft.Position;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
+import meridian.server.Tasks;
 import meridian.store.Operation;
 import meridian.store.Transaction;
 import meridian.store.WatchEvent;
@@ -44,8 +45,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     private final int newestFeatureLevel;
     private final List<AppliedListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong snapshots = new AtomicLong();
-    private final ExecutorService cleanup = Executors.newSingleThreadExecutor(
-            Thread.ofVirtual().name("store-cleanup").factory());
+    private final ExecutorService cleanup = Executors.newSingleThreadExecutor(Tasks.virtualThreads("store-cleanup"));
     private volatile Generation generation;
     private volatile boolean closed;
 

@@ -8,6 +8,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.base.KeyRange;
+import meridian.server.Tasks;
 import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.Reply;
@@ -37,7 +38,7 @@ public final class KeyRangeWatcher implements AutoCloseable {
         this.store = store;
         this.range = range;
         this.listener = listener;
-        this.thread = Thread.ofVirtual().name("watch-keys").unstarted(this::run);
+        this.thread = Tasks.service("watch-keys", this::run);
     }
 
     /** @param listener is called by one thread, and may block */

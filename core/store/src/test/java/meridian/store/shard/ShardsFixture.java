@@ -58,7 +58,7 @@ final class ShardsFixture implements AutoCloseable {
                 () -> layout,
                 (_, request, _) -> holder.forwarding().serve(request).thenApply(Outcome::applied),
                 config,
-                new MachineThreads(config.reads(), Thread.ofVirtual()),
+                new MachineThreads(config.reads(), Thread.ofVirtual().factory()),
                 Environment.ofMachine());
         closers.push(created::close);
         return created;

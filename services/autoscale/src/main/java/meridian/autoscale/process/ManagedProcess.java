@@ -24,6 +24,7 @@ import meridian.cluster.Site;
 import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import meridian.server.probe.ProbeConnection;
 import meridian.server.probe.ProbeRequest;
 import org.jspecify.annotations.Nullable;
@@ -160,7 +161,7 @@ final class ManagedProcess implements Supervisor.Program {
     CompletableFuture<?> stop() {
         if (stopping.compareAndSet(false, true)) {
             agent.changed();
-            Thread.startVirtualThread(() -> {
+            Tasks.run(() -> {
                 try {
                     drain();
                 } finally {

@@ -12,6 +12,7 @@ import meridian.base.NodeId;
 import meridian.cache.engine.PubSub;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 
 /**
  * Delivers published messages, at most once, to the first shard of each region, where subscribers are. Thread-safe.
@@ -67,7 +68,7 @@ final class Broadcast {
     }
 
     private CompletableFuture<byte[]> deliver(byte[] message) {
-        return CompletableFuture.supplyAsync(
+        return Tasks.supply(
                 () -> {
                     ByteReader in = new ByteReader(message);
                     first.cache().publish(PubSub.Kind.CHANNEL, in.byteArray(), in.byteArray());

@@ -35,6 +35,7 @@ import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.ResourceImpact;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
@@ -225,7 +226,7 @@ public final class CacheCluster {
         node.links().serve(RegionSync.SERVICE, (from, message) -> {
             ByteReader in = new ByteReader(message);
             int shard = in.number();
-            return CompletableFuture.supplyAsync(
+            return Tasks.supply(
                     () -> shards.get(shard).receive(from, in), node.threads().of(shard));
         });
         ReplicationReceiver.serve(

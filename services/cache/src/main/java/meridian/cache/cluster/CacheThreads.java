@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +46,11 @@ public final class CacheThreads implements AutoCloseable {
     }
 
     <T> CompletableFuture<T> call(int shard, Supplier<T> task) {
-        return logFailure(CompletableFuture.supplyAsync(task, direct(of(shard))));
+        return logFailure(Tasks.supply(task::get, direct(of(shard))));
     }
 
     CompletableFuture<Void> run(int shard, Runnable task) {
-        return logFailure(CompletableFuture.runAsync(task, direct(of(shard))));
+        return logFailure(Tasks.run(task, direct(of(shard))));
     }
 
     static <T> CompletableFuture<T> logFailure(CompletableFuture<T> task) {

@@ -22,6 +22,7 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.CallerText;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,7 +198,7 @@ final class ForwardingProxy {
         Passed client = passed.get(in.varint());
         return client == null
                 ? CompletableFuture.completedFuture(CONFIRMED)
-                : CompletableFuture.runAsync(() -> client.handle(in.u8(), rest(in, message)), client.loop)
+                : Tasks.run(() -> client.handle(in.u8(), rest(in, message)), client.loop)
                         .thenApply(_ -> CONFIRMED);
     }
 
@@ -217,8 +218,7 @@ final class ForwardingProxy {
         }
         RemoteLine line = visitors.get(visitor);
         if (line != null) {
-            return CompletableFuture.supplyAsync(() -> line.handle(kind, in, message), line.loop)
-                    .thenCompose(taken -> taken);
+            return Tasks.supply(() -> line.handle(kind, in, message), line.loop).thenCompose(taken -> taken);
         }
         if (kind == DATA) {
             // It was closed meanwhile.

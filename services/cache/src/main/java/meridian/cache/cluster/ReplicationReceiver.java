@@ -2,11 +2,11 @@ package meridian.cache.cluster;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import meridian.base.ByteReader;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 
 /** Applies the primary's replication stream to this node's replica of a shard. It refuses out-of-sequence messages. */
 final class ReplicationReceiver {
@@ -31,7 +31,7 @@ final class ReplicationReceiver {
         links.serve(ReplicationSender.SERVICE, (_, message) -> {
             ByteReader in = new ByteReader(message);
             int shard = in.number();
-            return CacheThreads.logFailure(CompletableFuture.supplyAsync(
+            return CacheThreads.logFailure(Tasks.supply(
                     () -> new byte[] {
                         shard < followers.size() ? followers.get(shard).take(in) : ReplicationSender.LOST
                     },

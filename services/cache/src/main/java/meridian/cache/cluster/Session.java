@@ -9,6 +9,7 @@ import meridian.access.Caller;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Reply;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -132,7 +133,8 @@ public final class Session implements ClientHandler, Client.Outlet {
             flush();
         } catch (RuntimeException | OutOfMemoryError e) {
             // Such as replies that need too much memory. Other clients continue.
-            LOG.warn("Disconnected {} because its command failed", line.address(), e);
+            LOG.warn("Disconnected {} because its command failed: {}", line.address(), e.toString());
+            Tasks.report(e);
             line.close();
         } finally {
             running = false;

@@ -28,6 +28,7 @@ import meridian.component.ComponentStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
 import meridian.raft.Replicator;
+import meridian.server.Tasks;
 import meridian.store.Store;
 
 /**
@@ -140,7 +141,7 @@ final class ShardController {
         cluster.onChange((_, _) -> timer.activate());
         links.serve(persistent ? PERSISTENT : SERVICE, (_, message) -> {
             inUse.run();
-            return CompletableFuture.supplyAsync(() -> respond(new ByteReader(message)), threads.control())
+            return Tasks.supply(() -> respond(new ByteReader(message)), threads.control())
                     .thenCompose(response -> response);
         });
     }

@@ -4,7 +4,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,6 +13,7 @@ import meridian.cache.data.ByteHash;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.Type;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** The execution context of one command: its arguments, client and operations. */
@@ -358,7 +358,7 @@ public final class Call {
     public void offload(Supplier<Consumer<Reply>> work) {
         requireAlone();
         Consumer<Consumer<Reply>> resume = cache.pause(client);
-        CompletableFuture.supplyAsync(work, Thread::startVirtualThread)
+        Tasks.supply(work::get)
                 .exceptionally(failure -> response -> response.error(
                         failure.getCause() instanceof CommandError error
                                 ? String.valueOf(error.getMessage())

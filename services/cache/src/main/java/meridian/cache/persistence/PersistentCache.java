@@ -26,6 +26,7 @@ import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.net.Service;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,8 +48,7 @@ public final class PersistentCache implements AutoCloseable {
     private final Persistence.Mode mode;
     private final List<Host> hosts = new ArrayList<>();
     private final List<PersistentShard> shards = new ArrayList<>();
-    private final ExecutorService writers = Executors.newCachedThreadPool(
-            Thread.ofPlatform().name("cache-aof").daemon().factory());
+    private final ExecutorService writers = Executors.newCachedThreadPool(Tasks.threads("cache-aof"));
 
     /** Loads the files. */
     public PersistentCache(
@@ -79,8 +79,7 @@ public final class PersistentCache implements AutoCloseable {
             node.links()
                     .serve(
                             host.service,
-                            (from, message) -> CompletableFuture.supplyAsync(
-                                            () -> shard.receive(from.name(), message), host.loop)
+                            (from, message) -> Tasks.supply(() -> shard.receive(from.name(), message), host.loop)
                                     .thenCompose(response -> response));
         }
     }
@@ -192,23 +191,19 @@ public final class PersistentCache implements AutoCloseable {
 
         @Override
         public CompletableFuture<Quorum> readQuorum() {
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        node.state().catchUp();
-                        return row.get().orElse(Quorum.NEW);
-                    },
-                    Thread::startVirtualThread);
+            return Tasks.supply(() -> {
+                node.state().catchUp();
+                return row.get().orElse(Quorum.NEW);
+            });
         }
 
         @Override
         public CompletableFuture<Quorum> updateQuorum(UnaryOperator<Quorum> change) {
-            return CompletableFuture.supplyAsync(
-                    () -> node.state().transact(txn -> {
-                        Quorum next = change.apply(row.get(txn).orElse(Quorum.NEW));
-                        row.put(txn, next);
-                        return next;
-                    }),
-                    Thread::startVirtualThread);
+            return Tasks.supply(() -> node.state().transact(txn -> {
+                Quorum next = change.apply(row.get(txn).orElse(Quorum.NEW));
+                row.put(txn, next);
+                return next;
+            }));
         }
 
         @Override

@@ -26,6 +26,7 @@ import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.net.Service;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes entries on a shard's primary, from any node. They are sent in parts, since a value may exceed a message. */
@@ -63,7 +64,7 @@ final class ShardTransfer {
         this.rpc = node.cluster()
                 .rpc(
                         new Rpc.Spec<>(Service.named("cache-transfer", Service.Lane.BULK), RAW, RAW),
-                        request -> CompletableFuture.supplyAsync(
+                        request -> Tasks.supply(
                                         () -> handle(new ByteReader(request)),
                                         loops.apply(new ByteReader(request).number()))
                                 .thenCompose(response -> response)

@@ -27,6 +27,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.socket.KeyFiles;
 import meridian.server.CertifiedKey;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.toolbox.JoseUtils;
@@ -56,7 +57,7 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
     private final AcmeStore store;
     private final Environment ports;
     private final KeyFiles files;
-    private final Thread thread = Thread.ofVirtual().name("edge-acme").unstarted(this::run);
+    private final Thread thread = Tasks.service("edge-acme", this::run);
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Optional<KeyPair> account = Optional.empty();
     private volatile Optional<X509Certificate> current = Optional.empty();

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import meridian.edge.http.Encoding;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,12 +34,7 @@ final class Compressor implements AutoCloseable {
 
     private final BufferBudget budget;
     private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            0,
-            1,
-            1,
-            TimeUnit.MINUTES,
-            new ArrayBlockingQueue<>(QUEUE_MAX),
-            Thread.ofPlatform().name("edge-compress").daemon().factory());
+            0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(QUEUE_MAX), Tasks.threads("edge-compress"));
 
     Compressor(BufferBudget budget) {
         this.budget = budget;

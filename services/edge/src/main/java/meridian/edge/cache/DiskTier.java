@@ -29,6 +29,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.Environment;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,8 +59,7 @@ final class DiskTier implements AutoCloseable {
     private final BooleanSupplier isFull;
     private final Index<StoredFile> index;
     private final Body empty;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("edge-cache-disk").daemon().factory());
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(Tasks.threads("edge-cache-disk"));
     private final Queue<Runnable> pendingChanges = new ConcurrentLinkedQueue<>();
     private final Map<StoredFile, CompletableFuture<Optional<CachedResponse>>> reading = new ConcurrentHashMap<>();
     private final LongAdder errors = new LongAdder();
@@ -239,7 +239,9 @@ final class DiskTier implements AutoCloseable {
         }
         if (budget.hasRoom(file.size)) {
             budget.charge(file.size);
-            started.completeAsync(() -> readFile(file).filter(accept), Thread::startVirtualThread)
+            Tasks.supply(() -> readFile(file).filter(accept))
+                    .exceptionally(_ -> Optional.empty())
+                    .thenAccept(started::complete)
                     .whenComplete((_, _) -> budget.charge(-file.size));
         } else {
             started.complete(Optional.empty());

@@ -13,6 +13,7 @@ import meridian.edge.Gateway;
 import meridian.edge.GatewayContext;
 import meridian.edge.GatewayFile;
 import meridian.server.Metrics;
+import meridian.server.Tasks;
 import meridian.server.trace.Tracer;
 import meridian.server.trace.TracingConfig;
 import org.slf4j.Logger;
@@ -42,6 +43,8 @@ final class GatewayProcess {
     /** Returns the exit code when it has stopped. */
     int run() {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stopOrderly));
+        // A gateway owns no replicated state, so no exception stops it.
+        Thread.setDefaultUncaughtExceptionHandler(Tasks.handler(Tasks::failed));
         GatewayContext context = GatewayContext.alone().traced(TracingConfig.of(System.getenv()));
         try (Metrics _ = context.metrics().withProcess();
                 GatewayFile followed = GatewayFile.follow(file, context)) {

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import meridian.edge.quota.Quota;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** HTTP Basic authentication (RFC 7617). */
@@ -66,7 +67,7 @@ final class Basic implements Login {
             return CompletableFuture.completedFuture(
                     Verdict.wrong(RateLimit.tooMany("Too many failed logins from your address", wait)));
         }
-        return CompletableFuture.supplyAsync(
+        return Tasks.supply(
                 () -> {
                     if (!isRight(credentials)) {
                         return Verdict.wrong(wrong);

@@ -19,6 +19,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Randomness;
 import meridian.edge.request.Reply;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +56,7 @@ final class CredentialVerifier implements AutoCloseable {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name("edge-" + name + "-", 0).factory());
+                Tasks.threads("edge-" + name + "-"));
         threads.allowCoreThreadTimeOut(true);
         SecretKeySpec key = new SecretKeySpec(random(randomness), HMAC);
         this.hmacs = ThreadLocal.withInitial(() -> hmac(key));

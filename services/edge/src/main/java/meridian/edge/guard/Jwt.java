@@ -15,6 +15,7 @@ import meridian.base.Ticker;
 import meridian.edge.guard.JwtConfig.ClaimHeader;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** JWT bearer authentication (RFC 7519, RFC 6750). */
@@ -71,7 +72,7 @@ final class Jwt implements Login {
 
     /** If no key matches, the keys may have been rotated, so they are reloaded before the token is refused. */
     private CompletionStage<Verdict> verify(String credentials, Executor threads) {
-        return CompletableFuture.supplyAsync(() -> verdict(credentials), threads)
+        return Tasks.supply(() -> verdict(credentials), threads)
                 .thenCompose(verdict -> verdict.isPresent()
                         ? CompletableFuture.completedFuture(verdict.get())
                         : keys.again().thenApplyAsync(_ -> verdict(credentials).orElseGet(this::withoutKey), threads));

@@ -10,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import meridian.base.Ticker;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +59,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
         this.soonestNanos = soonest.toNanos();
         this.ticker = ticker;
         this.begun = ticker.nanos();
-        this.thread = Thread.ofVirtual().name("edge-refresh").unstarted(this::run);
+        this.thread = Tasks.service("edge-refresh", this::run);
     }
 
     /** The source of the value; called on a thread that may block. */

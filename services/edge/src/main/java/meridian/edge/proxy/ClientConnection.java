@@ -28,6 +28,7 @@ import meridian.edge.http.ResponseEncoder;
 import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.request.Request;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** A downstream HTTP/1.1 connection. It handles one exchange at a time. */
@@ -172,6 +173,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         channel.close();
     }
 

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import meridian.edge.http.StreamMessages;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +153,7 @@ final class ClientStreams extends Http2ConnectionHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext from, Throwable cause) throws Exception {
+        Tasks.report(cause);
         if (Http2CodecUtil.getEmbeddedHttp2Exception(cause) == null) {
             from.close();
         } else {

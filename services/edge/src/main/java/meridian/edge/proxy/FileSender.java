@@ -6,13 +6,13 @@ import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.edge.request.Reply;
 import meridian.edge.route.Action;
 import meridian.edge.route.FileReply;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,21 +52,25 @@ final class FileSender implements RequestHandler {
 
     private <T> void read(Supplier<T> reading, Consumer<T> then) {
         isReading = true;
-        Thread.startVirtualThread(() -> {
-            try {
-                T result = reading.get();
-                loop.execute(() -> {
-                    isReading = false;
-                    if (!exchange.isOver()) {
-                        then.accept(result);
-                    }
-                });
-            } catch (UncheckedIOException e) {
-                LOG.warn(
-                        "Failed to read the file for {}: {}", exchange.request().path(), e.getMessage());
-                loop.execute(this::failed);
-            }
-        });
+        Tasks.supply(reading::get)
+                .thenAcceptAsync(
+                        result -> {
+                            isReading = false;
+                            if (!exchange.isOver()) {
+                                then.accept(result);
+                            }
+                        },
+                        loop::execute)
+                .exceptionallyAsync(
+                        error -> {
+                            LOG.warn(
+                                    "Failed to send the file for {}: {}",
+                                    exchange.request().path(),
+                                    error.getMessage());
+                            failed();
+                            return null;
+                        },
+                        loop::execute);
     }
 
     private void failed() {

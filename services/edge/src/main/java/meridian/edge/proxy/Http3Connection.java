@@ -15,6 +15,7 @@ import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import java.util.Optional;
+import meridian.server.Tasks;
 
 /** A downstream HTTP/3 connection. It is closed when it has been idle for too long, or is idle while draining. */
 final class Http3Connection extends ChannelInboundHandlerAdapter {
@@ -92,6 +93,7 @@ final class Http3Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         close();
     }
 }

@@ -22,6 +22,7 @@ import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import meridian.edge.http.StreamMessages;
 import meridian.edge.request.Request;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** A downstream HTTP/3 stream: one request and its response. */
@@ -125,6 +126,7 @@ final class Http3Stream extends Http3RequestStreamInboundHandler implements Clie
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         cancel();
     }
 

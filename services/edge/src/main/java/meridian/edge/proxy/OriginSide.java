@@ -23,6 +23,7 @@ import meridian.edge.http.ResponseDecoder;
 import meridian.edge.http.ResponseRules;
 import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** An upstream connection or stream. It serves one exchange at a time. */
@@ -239,6 +240,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         String why = String.valueOf(cause.getMessage());
         if (decoder != null && cause instanceof IOException && channel.isActive()) {
             // An origin that stops reading a request may have responded. Once that is read the connection closes by

@@ -6,6 +6,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
 import meridian.edge.proxy.Deadlines.Deadline;
+import meridian.server.Tasks;
 
 /** Detects HTTP/2 or HTTP/1.1 by the connection preface (RFC 9113, 3.4), and removes itself. */
 final class ProtocolDetector extends ByteToMessageDecoder {
@@ -37,6 +38,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** TCP health checks and port scans may reset the connection, which is no error. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 

@@ -33,6 +33,7 @@ import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.request.Client;
 import meridian.edge.socket.Clients;
 import meridian.edge.socket.Loops;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,6 +125,7 @@ public final class Proxy {
                 // Netty would log a warning with a stack trace, so any client could fill the disk.
                 @Override
                 public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+                    Tasks.report(cause);
                     LOG.debug("TLS handshake with {} failed", channel.remoteAddress(), cause);
                     context.close();
                 }

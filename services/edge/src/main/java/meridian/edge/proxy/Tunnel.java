@@ -13,6 +13,7 @@ import java.util.List;
 import meridian.edge.http.RequestDecoder;
 import meridian.edge.http.ResponseDecoder;
 import meridian.edge.http.ResponseEncoder;
+import meridian.server.Tasks;
 
 /** Tunnel between two upgraded connections, with back-pressure in both directions. */
 final class Tunnel extends ChannelInboundHandlerAdapter {
@@ -77,6 +78,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 }

@@ -24,6 +24,7 @@ import meridian.edge.proxy.BuiltInHandler;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** Handles requests with the method PURGE, which need a bearer token. */
@@ -59,7 +60,7 @@ public record PurgeHandler(CacheConfig config, Optional<ClusterUsers> users, Pur
         }
         try {
             Purge purge = parse(request);
-            return CompletableFuture.supplyAsync(() -> run(purge), Thread::startVirtualThread);
+            return Tasks.supply(() -> run(purge));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(
                     Reply.of(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));

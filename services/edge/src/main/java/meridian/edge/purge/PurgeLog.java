@@ -20,6 +20,7 @@ import meridian.component.NodeContext;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.cache.Purge;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
@@ -137,7 +138,7 @@ public final class PurgeLog implements Purger {
                         member.isAlive() ? NOTIFY_TIMEOUT : NOTIFY_TIMEOUT_IF_DOWN))
                 .toList();
         if (notice.number % TRIM_EVERY == 0) {
-            Thread.startVirtualThread(this::trim);
+            Tasks.run(this::trim);
         }
         return new Committed(
                 notice.number, calls.stream().map(CompletableFuture::join).toList());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.edge.balance.EndpointInfo;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +37,7 @@ public final class DnsResolver implements EndpointResolver, AutoCloseable {
     @Override
     public Watch watch(String name, Consumer<List<EndpointInfo>> listener) {
         DnsName parsed = DnsName.parse(name);
-        Thread thread = Thread.ofVirtual().name("dns-" + name).start(() -> follow(name, parsed, listener));
+        Thread thread = Tasks.startService("dns-" + name, () -> follow(name, parsed, listener));
         return thread::interrupt;
     }
 

@@ -5,18 +5,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.edge.balance.EndpointInfo;
+import meridian.server.Tasks;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
 /** Background thread for a service's endpoints: discovery, health checks and outlier detection. */
 final class EndpointMonitor implements AutoCloseable {
-    private static final Executor VIRTUAL_THREADS =
-            task -> Thread.ofVirtual().name("health-check").start(task);
 
     private final String service;
     private final ServiceEndpoints members;
@@ -45,7 +43,7 @@ final class EndpointMonitor implements AutoCloseable {
         EndpointResolver endpointResolver = endpointResolver(config);
         healthChecks = healthChecks(config);
         watch(endpointResolver);
-        thread = Thread.ofVirtual().name("upkeep-" + service).start(this::run);
+        thread = Tasks.startService("upkeep-" + service, this::run);
     }
 
     synchronized void configure(ServiceConfig newConfig) {
@@ -82,7 +80,7 @@ final class EndpointMonitor implements AutoCloseable {
     private @Nullable HealthChecks healthChecks(ServiceConfig of) {
         return of.health()
                 .map(health -> new HealthChecks(
-                        health, new EndpointProbe(health, of, ticker), members, VIRTUAL_THREADS, ticker, randomness))
+                        health, new EndpointProbe(health, of, ticker), members, Tasks.VIRTUAL, ticker, randomness))
                 .orElse(null);
     }
 

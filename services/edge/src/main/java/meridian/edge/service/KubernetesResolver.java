@@ -15,6 +15,7 @@ import meridian.base.Environment;
 import meridian.edge.balance.EndpointInfo;
 import meridian.server.EndpointClient;
 import meridian.server.HttpEndpoint;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,7 @@ public record KubernetesResolver(HttpEndpoint server, Environment ports) impleme
 
     @Override
     public EndpointResolver.Watch watch(String name, Consumer<List<EndpointInfo>> listener) {
-        return Thread.ofVirtual().name("kubernetes-" + name).start(() -> run(name, listener))::interrupt;
+        return Tasks.startService("kubernetes-" + name, () -> run(name, listener))::interrupt;
     }
 
     private void run(String name, Consumer<List<EndpointInfo>> listener) {

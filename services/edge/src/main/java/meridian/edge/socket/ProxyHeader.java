@@ -15,6 +15,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,6 +94,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     /** The decoder may fail again on data after an invalid header. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         if (context.channel().isActive()) {
             LOG.info(
                     "{} sent no valid PROXY header; closed: {}",

@@ -25,6 +25,7 @@ import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.server.ReloadedFiles;
+import meridian.server.Tasks;
 
 /** Accepts QUIC connections for HTTP/3 on a UDP port. They all run on one event loop. */
 public final class QuicListener implements AutoCloseable {
@@ -163,6 +164,7 @@ public final class QuicListener implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             context.close();
         }
     }

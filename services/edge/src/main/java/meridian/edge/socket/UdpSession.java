@@ -9,6 +9,7 @@ import io.netty.handler.timeout.IdleStateEvent;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** One client's socket to its endpoint. Datagrams that cannot be sent at once are dropped. */
@@ -81,6 +82,7 @@ final class UdpSession extends ChannelInboundHandlerAdapter {
     /** Port unreachable: the client's next datagram may go to another endpoint. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         unreachable = true;
         context.close();
     }

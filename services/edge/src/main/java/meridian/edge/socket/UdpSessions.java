@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.edge.request.Client;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +74,7 @@ final class UdpSessions extends SimpleChannelInboundHandler<DatagramPacket> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.debug("a datagram to a client was lost", cause);
     }
 }

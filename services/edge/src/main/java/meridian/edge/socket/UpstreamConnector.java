@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.function.Consumer;
 import meridian.base.Address;
+import meridian.server.Tasks;
 
 /**
  * Prepares a connection to an origin for the client's first byte. It ends with the callback, or with a closed
@@ -48,6 +49,7 @@ final class UpstreamConnector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 }

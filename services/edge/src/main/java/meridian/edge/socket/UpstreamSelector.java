@@ -17,6 +17,7 @@ import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
 import meridian.server.RelayHandler;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -131,6 +132,7 @@ final class UpstreamSelector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.debug(
                 "{} disconnected before an origin was connected",
                 context.channel().remoteAddress(),

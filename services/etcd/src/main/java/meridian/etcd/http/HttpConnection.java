@@ -26,6 +26,7 @@ import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import meridian.etcd.Peer;
 import meridian.server.ConnectionLimit;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -203,6 +204,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.debug("{}", Peer.address(attributes), cause);
         finished = true;
         abort();

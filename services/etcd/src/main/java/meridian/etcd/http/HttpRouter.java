@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import meridian.base.Version;
+import meridian.server.Tasks;
 import meridian.server.trace.Tracer;
 
 /** Routes a request to its handler. */
@@ -115,7 +115,7 @@ final class HttpRouter {
     }
 
     private void metrics(JsonCall.Origin origin) {
-        CompletableFuture.supplyAsync(gateway.observer()::metrics, Thread::startVirtualThread)
+        Tasks.supply(gateway.observer()::metrics)
                 .whenCompleteAsync(
                         (text, error) -> {
                             if (error == null) {

@@ -34,6 +34,7 @@ import meridian.etcd.Unary;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
+import meridian.server.Tasks;
 import meridian.store.Reply;
 import meridian.store.Store;
 
@@ -109,7 +110,7 @@ public final class MaintenanceService {
     }
 
     private CompletableFuture<DefragmentResponse> defragment(CallContext context, DefragmentRequest request) {
-        return CompletableFuture.supplyAsync(
+        return Tasks.supply(
                 () -> {
                     context.store().defragment();
                     return DefragmentResponse.newBuilder()

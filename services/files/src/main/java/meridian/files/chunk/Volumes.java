@@ -27,6 +27,7 @@ import meridian.base.Disk;
 import meridian.base.DiskReserve;
 import meridian.base.SerialTask;
 import meridian.files.chunk.ChunkIndex.Location;
+import meridian.server.Tasks;
 import meridian.server.Watchdog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,10 +51,8 @@ public final class Volumes implements AutoCloseable {
     private final Path folder;
     private final Disk disk;
     private final DiskReserve reserve;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("files-write").factory());
-    private final ExecutorService readers = Executors.newFixedThreadPool(
-            READERS, Thread.ofPlatform().name("files-read-", 0).factory());
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(Tasks.threads("files-write"));
+    private final ExecutorService readers = Executors.newFixedThreadPool(READERS, Tasks.threads("files-read-"));
     private final SerialTask commits = SerialTask.of(this::commit, writer);
     private final BlockingQueue<Append> queue = new LinkedBlockingQueue<>();
     private final Semaphore capacity = new Semaphore(QUEUED_BYTES_MAX);
@@ -188,7 +187,7 @@ public final class Volumes implements AutoCloseable {
     /** Returns only data that matches its checksums. */
     CompletableFuture<byte[]> read(ChunkId id, int from, int to) {
         // Compaction may move the chunk between the index lookup and the read.
-        return CompletableFuture.supplyAsync(
+        return Tasks.supply(
                 () -> index().find(id)
                         .flatMap(at -> read(at, from, to))
                         .or(() -> index().find(id).flatMap(at -> readOrReport(at, from, to)))
@@ -298,7 +297,7 @@ public final class Volumes implements AutoCloseable {
     }
 
     private void onWriter(Runnable task) {
-        CompletableFuture.runAsync(task, writer).join();
+        Tasks.run(task, writer).join();
     }
 
     @Override

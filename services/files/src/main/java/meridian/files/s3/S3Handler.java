@@ -20,6 +20,7 @@ import meridian.files.meta.ObjectStore;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
+import meridian.server.Tasks;
 import meridian.server.streaming.StreamingExchange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -233,7 +234,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             case IllegalArgumentException _, DateTimeException _ ->
                 S3Error.InvalidArgument.because(String.valueOf(failure.getMessage()));
             default -> {
-                LOG.error("a request failed unexpectedly", failure);
+                Tasks.failed("A request", failure);
                 yield S3Error.InternalError.because("See the node's log.");
             }
         };

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import meridian.base.Clock;
 import meridian.kafka.delay.WaitingMessages.Position;
 import meridian.kafka.delay.WaitingMessages.Waiting;
+import meridian.server.Tasks;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -79,8 +80,7 @@ public final class DelayRelay implements AutoCloseable {
     private final QueueBreaker breaker;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Map<TopicPartition, WaitingMessages<ProducerRecord<byte[], byte[]>>> partitions = new HashMap<>();
-    private final Thread thread =
-            Thread.ofPlatform().name("kafka-delays").daemon().unstarted(this::run);
+    private final Thread thread = Tasks.platformService("kafka-delays", this::run);
     private long keptBytes;
     private long cleaned;
 

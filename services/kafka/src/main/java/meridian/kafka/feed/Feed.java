@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.Tasks;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.FeedStore.Change;
 import meridian.store.feed.FeedStore.Kind;
@@ -50,8 +51,7 @@ final class Feed implements AutoCloseable {
     private final FeedStore store;
     private final Map<String, Object> connection;
     private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread =
-            Thread.ofPlatform().name("kafka-feed").daemon().unstarted(this::run);
+    private final Thread thread = Tasks.platformService("kafka-feed", this::run);
     private final Set<String> existingTopics = new HashSet<>();
 
     /** Why a topic refused the message of a change. The changes here have no values. */

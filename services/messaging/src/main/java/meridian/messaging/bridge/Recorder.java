@@ -18,6 +18,7 @@ import meridian.messaging.route.Message;
 import meridian.messaging.route.Stats;
 import meridian.messaging.route.Subject;
 import meridian.messaging.route.Subscription;
+import meridian.server.Tasks;
 
 /** Writes the matching messages of this node's publishers to a topic, with their subjects as keys. */
 final class Recorder implements Bridge.Running, Subscription.Local, FlowControl.Sink {
@@ -92,7 +93,7 @@ final class Recorder implements Bridge.Running, Subscription.Local, FlowControl.
         waiting = new ArrayList<>();
         waitingBytes = 0;
         writing = true;
-        Thread.startVirtualThread(() -> {
+        Tasks.run(() -> {
             List<Topics.Receipt> receipts = write(batch);
             broker.flow().submit(() -> {
                 IntStream.range(0, batch.size()).forEach(i -> acknowledge(batch.get(i).reply, receipts.get(i)));
@@ -108,6 +109,7 @@ final class Recorder implements Bridge.Running, Subscription.Local, FlowControl.
             return bridge.topics(broker.node())
                     .send(bridge.topic(), batch.stream().map(Pending::entry).toList());
         } catch (RuntimeException e) {
+            Tasks.report(e);
             return Collections.nCopies(batch.size(), Topics.Receipt.failed(e));
         }
     }

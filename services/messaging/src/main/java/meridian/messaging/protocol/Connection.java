@@ -23,6 +23,7 @@ import meridian.messaging.route.Message;
 import meridian.messaging.route.Stats;
 import meridian.messaging.route.Subject;
 import meridian.messaging.route.Subscription;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -429,6 +430,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         LOG.atLevel(cause instanceof IOException || cause instanceof DecoderException ? Level.DEBUG : Level.WARN)
                 .log("Closing the connection of {}", arrival.address(), cause);
         close();

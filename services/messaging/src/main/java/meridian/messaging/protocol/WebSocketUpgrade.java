@@ -18,6 +18,7 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.server.FewHeaders;
+import meridian.server.Tasks;
 
 /** The HTTP handshake of a WebSocket connection (RFC 6455, section 4.2). */
 final class WebSocketUpgrade extends SimpleChannelInboundHandler<HttpObject> {
@@ -103,6 +104,7 @@ final class WebSocketUpgrade extends SimpleChannelInboundHandler<HttpObject> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         context.close();
     }
 }

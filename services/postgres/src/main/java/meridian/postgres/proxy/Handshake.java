@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.postgres.server.Messages;
 import meridian.server.Listener;
+import meridian.server.Tasks;
 
 /** Reads a client's messages up to its password, and then replaces itself with the relay to a server. */
 final class Handshake extends ByteToMessageDecoder {
@@ -165,7 +166,7 @@ final class Handshake extends ByteToMessageDecoder {
     private void relay(Supplier<Relay> connect) {
         state = State.WAITING;
         ChannelPipeline pipeline = client.channel().pipeline();
-        CompletableFuture.supplyAsync(connect, Thread::startVirtualThread)
+        Tasks.supply(connect::get)
                 .whenCompleteAsync(
                         (relay, failure) -> {
                             if (failure != null) {
@@ -183,6 +184,7 @@ final class Handshake extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        Tasks.report(cause);
         state = State.WAITING;
         fail(cause);
     }

@@ -19,6 +19,7 @@ import meridian.base.NodeId;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Tasks;
 
 /**
  * Byte streams over the transport between nodes, so that PostgreSQL needs no port, certificate or password of its own.
@@ -117,6 +118,7 @@ final class Tunnels {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             channel.close();
         }
 

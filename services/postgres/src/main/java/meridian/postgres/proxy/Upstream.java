@@ -8,6 +8,7 @@ import meridian.component.NodeContext;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.PostgresException;
+import meridian.server.Tasks;
 
 /** The socket through which a replica reaches the primary of one epoch. Once it is closed, that primary gets no more acknowledgements. */
 public final class Upstream implements AutoCloseable {
@@ -27,7 +28,10 @@ public final class Upstream implements AutoCloseable {
             @Override
             protected void initChannel(Channel replica) {
                 channels.add(replica);
-                Thread.startVirtualThread(() -> relay(replica));
+                Tasks.run(() -> relay(replica)).exceptionally(_ -> {
+                    replica.close();
+                    return null;
+                });
             }
         });
         channels.add(bound.channel());

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.server.Tasks;
 
 /**
  * Runs scripts as PostgreSQL's system user. All changes within its folder go through here, so that a node that runs as root follows no
@@ -153,8 +153,6 @@ public final class Shell {
     }
 
     private static <T> Future<T> background(Callable<T> work) {
-        FutureTask<T> task = new FutureTask<>(work);
-        Thread.ofPlatform().name("postgres-tool").daemon().start(task);
-        return task;
+        return Tasks.supply(work, Tasks.onPlatformThread("postgres-tool"));
     }
 }

@@ -27,6 +27,7 @@ import meridian.registry.catalog.Keyspace;
 import meridian.registry.replica.Replica;
 import meridian.registry.replica.Writer;
 import meridian.registry.write.Command;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /** Connects the {@link CheckRunner} to a real node. Its thread starts with the first check. */
@@ -46,9 +47,9 @@ public final class NodeChecks implements CheckEnvironment, AutoCloseable {
     private final Rpc<TtlQuery, Long> remainingTtl;
     private final Counter executed;
     private final Counter skipped;
-    private final ExecutorService probes = Executors.newVirtualThreadPerTaskExecutor();
+    private final ExecutorService probes = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("registry-probe"));
     private final ScheduledExecutorService thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("registry-checks").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+            1, Tasks.threads("registry-checks"), new ThreadPoolExecutor.DiscardPolicy());
     private volatile @Nullable Long lastSkipped;
 
     public NodeChecks(CheckConfig config, NodeContext node, Replica replica, Writer writer) {
@@ -144,7 +145,7 @@ public final class NodeChecks implements CheckEnvironment, AutoCloseable {
         }
         executed.increment();
         CheckDefinition definition = check.definition();
-        CompletableFuture<Observation> result = CompletableFuture.supplyAsync(() -> prober.probe(definition), probes);
+        CompletableFuture<Observation> result = Tasks.supply(() -> prober.probe(definition), probes);
         result.whenComplete((_, _) -> permits.release(service));
         // Resolving a host name has no timeout of its own.
         return result.copy()

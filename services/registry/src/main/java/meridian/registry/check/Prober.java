@@ -38,6 +38,7 @@ import meridian.registry.catalog.CheckDefinition;
 import meridian.registry.catalog.Health;
 import meridian.registry.catalog.Probe;
 import meridian.registry.catalog.Ref;
+import meridian.server.Tasks;
 import meridian.server.probe.GrpcHealth;
 import meridian.server.probe.Http2Probe;
 import meridian.server.probe.ProbeConnection;
@@ -210,8 +211,8 @@ final class Prober {
         try {
             process.getOutputStream().close();
             // Reading a pipe would block a virtual thread's carrier.
-            CompletableFuture<String> output = CompletableFuture.supplyAsync(
-                    () -> read(process), Thread.ofPlatform().daemon()::start);
+            CompletableFuture<String> output =
+                    Tasks.supply(() -> read(process), Tasks.onPlatformThread("check-output"));
             if (!process.waitFor(timeout)) {
                 throw new SocketTimeoutException();
             }

@@ -18,6 +18,7 @@ import meridian.component.NodeContext;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
+import meridian.server.Tasks;
 import meridian.server.Watchdog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,6 +65,7 @@ public final class DnsServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             LOG.debug("Failed to serve a DNS query", cause);
         }
     }
@@ -91,6 +93,7 @@ public final class DnsServer implements AutoCloseable {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            Tasks.report(cause);
             context.close();
         }
     }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import meridian.base.Address;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xbill.DNS.Message;
@@ -37,11 +38,9 @@ final class Recursors {
         if (!permits.tryAcquire()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return CompletableFuture.supplyAsync(
-                        () -> servers.stream()
-                                .flatMap(server -> ask(server, question).stream())
-                                .findFirst(),
-                        Thread::startVirtualThread)
+        return Tasks.supply(() -> servers.stream()
+                        .flatMap(server -> ask(server, question).stream())
+                        .findFirst())
                 .whenComplete((_, _) -> permits.release());
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminRequest;
+import meridian.server.Tasks;
 import meridian.server.Watchdog;
 
 /** A thread and a memory limit for one class of requests, so that slow reads cannot delay heartbeats. */
@@ -26,7 +27,7 @@ final class Bulkhead {
                 1,
                 TimeUnit.MINUTES,
                 new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().name("registry-" + name + "-", 0).daemon().factory());
+                Tasks.threads("registry-" + name + "-"));
         executor.allowCoreThreadTimeOut(true);
     }
 

@@ -19,6 +19,7 @@ import meridian.registry.lookup.Registry;
 import meridian.registry.lookup.Topology;
 import meridian.registry.replica.Replica;
 import meridian.server.AdminResponse;
+import meridian.server.Tasks;
 
 /** Serves {@link Routes.Query}: consistency modes, blocking, and a cache, so that one change is serialized once for all. */
 final class Reads {
@@ -122,9 +123,7 @@ final class Reads {
         call.permissions().requireAny();
         // Caffeine would log a future that fails.
         return responses.get(
-                key,
-                (_, _) ->
-                        CompletableFuture.supplyAsync(response, call.executor()).exceptionally(Responses::error));
+                key, (_, _) -> Tasks.supply(response::get, call.executor()).exceptionally(Responses::error));
     }
 
     static AdminResponse withHeaders(AdminResponse response, long index, boolean barrier, Topology topology) {

@@ -19,14 +19,12 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminResponse;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import meridian.server.Tasks;
 
 /** Serializes responses. Collections are converted element by element, since a tree takes many times the size of its text. */
 final class Responses {
     static final AdminResponse EMPTY = text(AdminResponse.OK, "");
 
-    private static final Logger LOG = LoggerFactory.getLogger(Responses.class);
     private static final int BYTES_MAX = 16 << 20;
     private static final ObjectMapper JSON = new ObjectMapper().disable(SerializationFeature.WRAP_EXCEPTIONS);
 
@@ -44,7 +42,7 @@ final class Responses {
             case TimeoutException _, CancellationException _, RejectedExecutionException _ ->
                 text(AdminResponse.UNAVAILABLE, "The node is starting, stopping or overloaded.");
             default -> {
-                LOG.warn("A request to the registry failed", failure);
+                Tasks.failed("A request to the registry", failure);
                 yield text(RegistryException.SERVER_ERROR, "Internal error; see the node's log.");
             }
         };

@@ -8,6 +8,7 @@ import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import meridian.base.Address;
+import meridian.server.Tasks;
 import meridian.time.TimeStatus;
 import meridian.time.socket.ResponseSocket;
 import meridian.time.socket.TimeSockets;
@@ -32,7 +33,7 @@ public final class NtpServer implements AutoCloseable {
         this.listen = listen;
         this.socket = socket;
         this.answerer = answerer;
-        this.thread = Thread.ofPlatform().daemon().name("time-server").unstarted(this::serve);
+        this.thread = Tasks.platformService("time-server", this::serve);
     }
 
     public static NtpServer open(Address listen, TimeSockets sockets, NtpResponder answerer) throws IOException {

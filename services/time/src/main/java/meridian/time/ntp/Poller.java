@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
+import meridian.server.Tasks;
 import meridian.time.Source;
 import meridian.time.TrueTime;
 import meridian.time.socket.StampClock;
@@ -51,7 +52,7 @@ public final class Poller implements AutoCloseable {
     }
 
     public void start() {
-        Thread.ofPlatform().daemon().name("time-" + source.name()).start(this::run);
+        Tasks.platformService("time-" + source.name(), this::run).start();
     }
 
     private void run() {
