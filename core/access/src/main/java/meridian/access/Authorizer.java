@@ -66,6 +66,15 @@ public final class Authorizer {
         return isUnlimited() || rights().hasAny(kind);
     }
 
+    /** Whether a role of the user grants anything at all. */
+    public boolean hasAnyPermission() {
+        return isUnlimited()
+                || user().stream()
+                        .flatMap(user -> user.roles().stream())
+                        .flatMap(role -> access.role(role).stream())
+                        .anyMatch(role -> !role.permissions().isEmpty());
+    }
+
     /** Requires any role. */
     public Optional<AccessProblem> anyRole() {
         return login().or(() ->

@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * look them up by type.
  */
 public final class NodeContext {
+    /** The requests of operations may take a tenth of the heap. */
+    private static final int OPERATIONS_HEAP_SHARE = 10;
+
     private final String cluster;
     private final Path folder;
     private final Environment ports;
@@ -70,7 +73,9 @@ public final class NodeContext {
         this.links = links;
         this.metrics = metrics;
         this.fatal = fatal;
-        this.operations = new Operations();
+        this.operations = new Operations(
+                caller -> access().authorizer(caller).isUnlimited(),
+                Runtime.getRuntime().maxMemory() / OPERATIONS_HEAP_SHARE);
         this.offers = new ConcurrentHashMap<>();
         this.component = "node";
         this.legacyState = List.of();

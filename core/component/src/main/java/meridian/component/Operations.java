@@ -1,28 +1,46 @@
 package meridian.component;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import meridian.access.Caller;
-import meridian.command.Json;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 
-/** Registry of operator operations on the client port. Components register their handlers at startup. */
+/**
+ * The operations that commands and the console run on a node. Components register their handlers at startup. Each call is charged to its
+ * caller (see {@link CallQuotas}), and its request is parsed only after the caller has been authorized.
+ */
 public final class Operations {
-    private static final int AT_ONCE = 16;
+    public static final String INSPECT = "inspect";
+    public static final String FINISH_UPGRADE = "finish-upgrade";
+
+    /** A tree takes far more memory than its text, in proportion to its tokens. */
+    private static final int TOKENS_MAX = 50_000;
+
+    private static final int BYTES_PER_TOKEN = 100;
+
+    /** The text, the parser's buffer, and the strings of the tree and of the handler's record. */
+    private static final int BYTES_PER_CHARACTER = 4;
+
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
+            .build());
 
     private final Map<String, UserHandler> handlers = new ConcurrentHashMap<>();
     private final Set<String> forUsers = ConcurrentHashMap.newKeySet();
-    private final Semaphore rootPermits = new Semaphore(AT_ONCE);
-    /** Separate, so that users cannot keep root's operations from running. */
-    private final Semaphore userPermits = new Semaphore(4 * AT_ONCE);
-
-    public static final String INSPECT = "inspect";
-    public static final String FINISH_UPGRADE = "finish-upgrade";
+    private final Predicate<Caller> isRoot;
+    private final CallQuotas quotas;
 
     /** May block. The operator receives the message of any exception. */
     @FunctionalInterface
@@ -30,22 +48,28 @@ public final class Operations {
         JsonNode handle(JsonNode request) throws InterruptedException, ExecutionException;
     }
 
-    /** As {@link Handler}, and it checks the caller's permissions itself. */
+    /** A handler that checks the caller's permissions itself, before it calls {@link #parse}. */
     @FunctionalInterface
-    public interface UserHandler {
-        JsonNode handle(Client client, JsonNode request) throws InterruptedException, ExecutionException;
+    interface UserHandler {
+        JsonNode handle(Client client, String json) throws InterruptedException, ExecutionException;
     }
 
     /** @param from its address */
     public record Client(Caller caller, String from) {}
 
+    /** @param bytesMax the memory for the requests of all users; root has as much again */
+    Operations(Predicate<Caller> isRoot, long bytesMax) {
+        this.isRoot = isRoot;
+        this.quotas = new CallQuotas(bytesMax);
+    }
+
     /** Only root can run it, through {@code ClusterConnection.run}. */
     public void handle(String name, Handler handler) {
-        handlers.put(name, (_, request) -> handler.handle(request));
+        handlers.put(name, (_, json) -> handler.handle(parse(json)));
     }
 
     /** Every authenticated user can run it. */
-    public void handleForUsers(String name, UserHandler handler) {
+    void handleForUsers(String name, UserHandler handler) {
         handlers.put(name, handler);
         forUsers.add(name);
     }
@@ -54,25 +78,40 @@ public final class Operations {
         return forUsers.contains(name);
     }
 
+    static JsonNode parse(String json) {
+        try {
+            return JSON.readTree(json);
+        } catch (JsonProcessingException e) {
+            throw new Refusal("The request cannot be read: " + e.getOriginalMessage());
+        }
+    }
+
     /** Completes with JSON. */
     public CompletableFuture<String> run(Client client, String name, String json) {
-        Semaphore running = isForUsers(name) ? userPermits : rootPermits;
         UserHandler handler = handlers.get(name);
-        if (handler == null || !running.tryAcquire()) {
-            return CompletableFuture.failedFuture(
-                    new Refusal(
-                            "The node is starting or busy, or does not run the component for this: try again, or another node."));
+        if (handler == null) {
+            return CompletableFuture.failedFuture(new Refusal(
+                    "The node is starting, or does not run the component for this: try again, or another node."));
         }
-        CompletableFuture<String> report = new CompletableFuture<>();
-        Thread.startVirtualThread(() -> {
-            try {
-                report.complete(handler.handle(client, Json.read(json)).toString());
-            } catch (Exception e) {
-                report.completeExceptionally(e);
-            } finally {
-                running.release();
+        long bytes = (long) BYTES_PER_CHARACTER * json.length()
+                + (long) BYTES_PER_TOKEN * Math.min(json.length(), TOKENS_MAX);
+        CallQuotas.Charge charge;
+        try {
+            charge = isRoot.test(client.caller())
+                    ? quotas.chargeRoot(name, bytes)
+                    : quotas.chargeUser(Caller.nameOf(client.caller()), bytes);
+        } catch (Refusal e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        CompletableFuture<String> response = new CompletableFuture<>();
+        Tasks.supply(() -> handler.handle(client, json).toString()).whenComplete((result, failure) -> {
+            charge.release();
+            if (failure == null) {
+                response.complete(result);
+            } else {
+                response.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
             }
         });
-        return report;
+        return response;
     }
 }

@@ -21,9 +21,19 @@ import meridian.server.config.Kind;
 import meridian.store.GroupControl;
 import meridian.store.state.FeatureLevel;
 
-/** Serves a component's {@link ApiCall}s to authenticated users, for commands and for the console. Handlers check the permissions. */
+/**
+ * Serves a component's {@link ApiCall}s to authenticated users, for commands and for the console. A request is parsed only for a user who
+ * has some permission for the component, unless it is no more than a name. Handlers then check the permission for the resource.
+ */
 public final class UserApi {
+    /** Stands for all kinds, for a component that works on the resources of the others. */
+    public static final String ANY_KIND = "";
+
+    private static final int NAME_LENGTH_MAX = 256;
+    private static final String ROOT_REQUIRED = "Permission denied: this requires the root role.";
+
     private final NodeContext node;
+    private final List<String> kinds;
     private final Map<String, AdminHandler> pages = new HashMap<>();
 
     /** May block. The user receives the message of a {@link Refusal}. */
@@ -31,8 +41,10 @@ public final class UserApi {
         R handle(Request request, Q body) throws InterruptedException;
     }
 
-    public UserApi(NodeContext node) {
+    /** @param kinds the kinds of permissions that the component checks; none if its calls are for root */
+    public UserApi(NodeContext node, String... kinds) {
         this.node = node;
+        this.kinds = List.of(kinds);
     }
 
     /** As {@link #read}, and a success is audited too. */
@@ -46,25 +58,33 @@ public final class UserApi {
 
     /** The handler sees all acknowledged changes of the system state. */
     public <Q, R> void read(ApiCall<Q, R> call, Handler<Q, R> handler) {
-        local(call, (request, body) -> {
+        serve(call, handler, () -> {
             HttpException.unless(node.use(GroupControl.class).catchUp());
             if (node.use(GroupControl.class).featureLevel() < FeatureLevel.SYSTEM_STATE) {
                 throw new Refusal(
                         "Not all nodes support this yet: upgrade all of them, then run meridian upgrade finish.");
             }
-            return handler.handle(request, body);
         });
     }
 
     /** For a handler that needs no leader. */
     public <Q, R> void local(ApiCall<Q, R> call, Handler<Q, R> handler) {
+        serve(call, handler, () -> {});
+    }
+
+    private <Q, R> void serve(ApiCall<Q, R> call, Handler<Q, R> handler, Runnable first) {
         String action = Character.toUpperCase(call.component().charAt(0))
                 + call.component().substring(1) + "/" + call.name();
-        node.operations()
-                .handleForUsers(
-                        call.operation(),
-                        (client, json) -> ApiCall.JSON.valueToTree(handler.handle(
-                                new Request(client, action), ApiCall.JSON.convertValue(json, call.request()))));
+        boolean takesName = call.request() == String.class || call.request() == Boolean.class;
+        node.operations().handleForUsers(call.operation(), (client, json) -> {
+            first.run();
+            Request request = new Request(client, action);
+            if (!takesName || json.length() > NAME_LENGTH_MAX) {
+                request.require("", denialOfComponent(request.user()));
+            }
+            return ApiCall.JSON.valueToTree(
+                    handler.handle(request, ApiCall.JSON.convertValue(Operations.parse(json), call.request())));
+        });
         pages.put(
                 "POST /" + call.name(),
                 new AdminAuth(node)
@@ -79,6 +99,19 @@ public final class UserApi {
                                                         AdminResponse.BAD_REQUEST, String.valueOf(error.getMessage()))
                                                 .response())
                                 .join()));
+    }
+
+    private Optional<String> denialOfComponent(Authorizer user) {
+        if (kinds.contains(ANY_KIND)) {
+            return Optional.of("Permission denied: your roles grant nothing.").filter(_ -> !user.hasAnyPermission());
+        }
+        if (user.isUnlimited() || kinds.stream().anyMatch(user::hasAny)) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                kinds.isEmpty()
+                        ? ROOT_REQUIRED
+                        : "Permission denied: a role must grant a permission with `--on " + kinds.getFirst() + "`.");
     }
 
     /** The same calls for {@link RunningComponent#pages}. */
@@ -151,7 +184,7 @@ public final class UserApi {
         }
 
         public void requireRoot(String name) {
-            require(name, user().admin().map(_ -> "Permission denied: this requires the root role."));
+            require(name, user().admin().map(_ -> ROOT_REQUIRED));
         }
 
         public void require(String name, Optional<String> denial) {

@@ -56,7 +56,7 @@ final class ScaleOperations {
     }
 
     UserApi register() {
-        UserApi api = new UserApi(node);
+        UserApi api = new UserApi(node, Permissions.SCALE);
         api.audited(ScaleApi.APPLY, this::apply);
         api.read(ScaleApi.CHECK, (request, declared) -> {
             check(request, declared.text(), Set.of(declared.account()));

@@ -21,7 +21,7 @@ import meridian.server.Refusal;
 record FlowOperations(NodeContext node, FlowState state, Resources resources, Deployer deployer, Statuses statuses) {
 
     void register() {
-        UserApi api = new UserApi(node);
+        UserApi api = new UserApi(node, Permissions.FLOW);
         api.read(
                 FlowApi.CHECK,
                 (request, body) -> deployer.deploy(

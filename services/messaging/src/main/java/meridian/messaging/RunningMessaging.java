@@ -21,6 +21,7 @@ import meridian.messaging.bridge.Bridges;
 import meridian.messaging.bridge.Requests;
 import meridian.messaging.mesh.Mesh;
 import meridian.messaging.protocol.Datagrams;
+import meridian.messaging.protocol.Rights;
 import meridian.messaging.protocol.Server;
 import meridian.messaging.route.Broker;
 import meridian.messaging.route.FlowControl;
@@ -73,7 +74,7 @@ final class RunningMessaging implements RunningComponent {
                         config.udp().map(udp -> new Datagrams(server, udp, ready::isDone))),
                 node.listen(Sockets.on(sockets.loops()), config.websocketPort(), config.connectionsMax()));
         this.bridges = new Bridges(broker, this::start);
-        this.api = new UserApi(node);
+        this.api = new UserApi(node, Rights.KIND);
         api.local(MessagingApi.TOP, (request, _) -> monitor.top(request));
         api.read(MessagingApi.BRIDGES, (request, _) -> bridges.list(request));
         api.audited(MessagingApi.CREATE_BRIDGE, bridges::create);

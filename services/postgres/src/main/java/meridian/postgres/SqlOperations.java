@@ -48,7 +48,7 @@ final class SqlOperations {
         this.provisioning = provisioning;
         this.catalog = host.catalog();
         this.cluster = host.node().cluster();
-        this.api = new UserApi(host.node());
+        this.api = new UserApi(host.node(), Login.KIND);
     }
 
     UserApi register() {

@@ -7,7 +7,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import meridian.access.Access;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.analysis.ModelCard;
@@ -113,15 +112,10 @@ final class QueryOperations {
 
     /** Even a query without sources takes a worker. */
     private QueryApi.Status run(UserApi.Request request, String sql, Task task) {
-        Access access = sources.node().access().state();
-        boolean hasPermissions = request.user().isUnlimited()
-                || access.user(request.owner()).stream()
-                        .flatMap(user -> user.roles().stream())
-                        .flatMap(role -> access.role(role).stream())
-                        .anyMatch(role -> !role.permissions().isEmpty());
         request.require(
                 limited(sql).substring(0, Math.min(sql.length(), AUDITED_LENGTH)),
-                Optional.of("Permission denied: your roles grant nothing.").filter(_ -> !hasPermissions));
+                Optional.of("Permission denied: your roles grant nothing.")
+                        .filter(_ -> !request.user().hasAnyPermission()));
         return jobs.start(request, task, _ -> {});
     }
 

@@ -37,7 +37,7 @@ final class RunningQuery implements RunningComponent {
                 models,
                 new Catalog<>(node.state(), "view", Catalog.VIEW, QueryApi.View.class));
         this.jobs = new QueryJobs(config, sources, folder);
-        this.api = new UserApi(node);
+        this.api = new UserApi(node, UserApi.ANY_KIND);
         new QueryOperations(sources, jobs).register(api);
         node.metrics()
                 .observe(jobs::counts)

@@ -21,11 +21,8 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
                                 .orElseThrow()
                                 .call(ServerApi.SESSIONS, true, TIMEOUT)
                                 .join());
-        UserApi api = new UserApi(node);
-        api.read(ZkApi.EXECUTE, (request, operation) -> {
-            requireAny(request);
-            return running.awaitServing().execute(request.caller(), operation);
-        });
+        UserApi api = new UserApi(node, ZkApi.KIND);
+        api.read(ZkApi.EXECUTE, (request, operation) -> running.awaitServing().execute(request.caller(), operation));
         api.local(ZkApi.SERVERS, (request, _) -> {
             requireAny(request);
             return ensembles.current().stream().flatMap(this::servers).toArray(ZkApi.ServerStatus[]::new);
