@@ -26,7 +26,7 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     private boolean inFlight;
     private boolean doubtful;
     private boolean ended;
-    private long doubtedNanos;
+    private long leaderSeenNanos;
     private @Nullable Boolean bulk;
 
     PendingWrite(Bytes body, ResultCodec.Of<T> codec, Urgency urgency, long deadlineNanos) {
@@ -59,7 +59,7 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
 
     /**
      * Whether an overdue write keeps waiting, because it may delete many keys and a leader may still be applying it. That is so while an
-     * attempt is in flight, or has recently ended with an unknown outcome. Without a leader, attempts are refused instead.
+     * attempt is in flight, or if one may have been applied and a recent one has not been refused for lack of a leader.
      */
     synchronized boolean mayBeDeleting(long nowNanos, StoreConfig.Requests limits) {
         if (bulk == null) {
@@ -67,8 +67,12 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         }
         Duration elapsed = limits.timeout().plusNanos(nowNanos - deadlineNanos);
         boolean accepted = inFlight
-                || (doubtful && nowNanos - doubtedNanos < limits.timeout().toNanos());
+                || (doubtful && nowNanos - leaderSeenNanos < limits.timeout().toNanos());
         return bulk && accepted && elapsed.compareTo(limits.deleteTimeout()) < 0;
+    }
+
+    synchronized void leaderSeen(long nowNanos) {
+        leaderSeenNanos = nowNanos;
     }
 
     CommandResult<T> decode(Bytes response) {
@@ -104,9 +108,8 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
      *
      * @param certain whether this attempt is known not to have been applied
      */
-    synchronized boolean failed(boolean certain, long nowNanos) {
+    synchronized boolean failed(boolean certain) {
         inFlight = false;
-        doubtedNanos = certain ? doubtedNanos : nowNanos;
         doubtful |= !certain;
         return !ended;
     }

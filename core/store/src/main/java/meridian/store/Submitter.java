@@ -102,6 +102,12 @@ public final class Submitter implements AutoCloseable {
     }
 
     private <T> void attempted(PendingWrite<T> write, @Nullable Outcome<Applied> outcome, @Nullable Throwable problem) {
+        // A new leader refuses all writes until it has applied the entries of its predecessor.
+        if (outcome instanceof Outcome.Unknown<Applied>
+                || (outcome instanceof Outcome.NotApplied<Applied>(Refusal why, String _)
+                        && why != Refusal.NO_LEADER)) {
+            write.leaderSeen(ticker.nanos());
+        }
         switch (outcome) {
             case Outcome.Applied<Applied>(Applied applied) -> responded(write, applied.result());
             case Outcome.NotApplied<Applied>(Refusal refusal, String message) -> refused(write, refusal, message);
@@ -138,7 +144,7 @@ public final class Submitter implements AutoCloseable {
     }
 
     private void sessionExpired(PendingWrite<?> write) {
-        if (!write.failed(true, ticker.nanos())) {
+        if (!write.failed(true)) {
             return;
         }
         sessions.expired(write.session());
@@ -150,13 +156,13 @@ public final class Submitter implements AutoCloseable {
     }
 
     private void failed(PendingWrite<?> write, boolean certain, String message) {
-        if (write.failed(certain, ticker.nanos())) {
+        if (write.failed(certain)) {
             again(write, message);
         }
     }
 
     private void refuse(PendingWrite<?> write, Refusal refusal, String message) {
-        write.failed(true, ticker.nanos());
+        write.failed(true);
         abort(write, refusal, message);
     }
 

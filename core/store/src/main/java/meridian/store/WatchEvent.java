@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param keyValue the key after the change; for a deletion only key and modification revision are valid
  */
 public record WatchEvent(Kind kind, KeyValue keyValue, Optional<KeyValue> previous) {
-    private static final int OVERHEAD_BYTES = 64;
+    public static final int OVERHEAD_BYTES = 64;
     /** The event type. */
     public enum Kind {
         PUT,

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Entries that change more keys than fit into memory. */
 @Timeout(120)
 class LargeEntryTest {
-    private static final int STEP_BYTES = 2 << 20;
-    private static final int KEYS = 20_000;
+    private static final int STEP_BYTES = 8 << 20;
+    private static final int KEYS = 30_000;
     private static final KeyRange RANGE = KeyRange.prefix(bytes("k/"));
     private static final Transaction DELETE = Transaction.of(new Operation.Delete(RANGE, false));
 
@@ -185,7 +185,7 @@ class LargeEntryTest {
                 List.of())));
 
         try (View view = store.machine().view()) {
-            for (int first : List.of(0, 63, 64, 127, 128, 4095, 8191, 9_999, 10_064, KEYS - 3)) {
+            for (int first : List.of(0, 63, 64, 127, 128, 4095, 8191, KEYS / 2 - 1, KEYS / 2 + 64, KEYS - 3)) {
                 KeyRange part = new KeyRange(key(first), key(first + 3));
                 assertThat(value(view.changes(revision, part, false, 1)).events())
                         .extracting(event -> event.keyValue().key())
@@ -207,6 +207,24 @@ class LargeEntryTest {
                     .isInstanceOfSatisfying(
                             StoreError.TooManyEvents.class,
                             error -> assertThat(error.revision()).isEqualTo(deletion));
+        }
+    }
+
+    /** Such a deletion is recognized without reading its events. */
+    @Test
+    void the_refusal_of_a_very_large_deletion_names_a_key_that_divides_it() {
+        fill(300_000, 0, 0);
+        long deletion = revision(store.transact(DELETE));
+
+        try (View view = store.machine().view()) {
+            var error = (StoreError.TooManyEvents) error(view.changes(deletion, RANGE, false, 1));
+            KeyRange first = new KeyRange(RANGE.start(), error.middle());
+            KeyRange second = new KeyRange(error.middle(), RANGE.end());
+            assertThat(value(view.changes(deletion, first, false, 1)).events().size()
+                            + value(view.changes(deletion, second, false, 1))
+                                    .events()
+                                    .size())
+                    .isEqualTo(300_000);
         }
     }
 }

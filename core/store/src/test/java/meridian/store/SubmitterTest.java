@@ -235,6 +235,20 @@ class SubmitterTest {
     }
 
     @Test
+    void a_range_delete_waits_while_a_new_leader_applies_it() {
+        open();
+        CompletableFuture<Reply<Long>> delete = deleteRange();
+        replicator.last().unknown();
+        for (int second = 0; second < 20; second++) {
+            simulation.runFor(Duration.ofSeconds(1));
+            replicator.last().refuse(Refusal.LEADER_CHANGED);
+        }
+        simulation.runFor(LONGEST_PAUSE);
+        replicator.last().done(5);
+        assertThat(delete).isCompletedWithValueMatching(SubmitterTest::isApplied);
+    }
+
+    @Test
     void a_range_delete_without_a_leader_has_the_ordinary_timeout() {
         open();
         CompletableFuture<Reply<Long>> delete = deleteRange();

@@ -29,6 +29,12 @@ record ChangeReader(Stored stored, KeyRange range, long previousFrom, MemoryBudg
     /** Fewer changes than this are scanned rather than skipped. */
     private static final int SKIP_MIN = 64;
 
+    /** A revision with this many events is checked for being far too large, so that each of many watchers is refused cheaply. */
+    private static final int PROBE_AFTER_EVENTS = 1000;
+
+    /** This many events exceed the limit, even with empty keys. */
+    private static final int EVENTS_MAX = (int) (TooManyEvents.BYTES_MAX / WatchEvent.OVERHEAD_BYTES);
+
     /** The events of small keys take about three times their size on the heap. */
     private static final long HEAP_BYTES_MAX = 3 * TooManyEvents.BYTES_MAX;
 
@@ -59,6 +65,12 @@ record ChangeReader(Stored stored, KeyRange range, long previousFrom, MemoryBudg
                 }
                 events.add(event(change));
                 bytes += events.getLast().bytes();
+                if (events.size() == PROBE_AFTER_EVENTS && eventsBefore == 0) {
+                    Optional<TooManyEvents> refusal = probe(revision, Rows.changeSequence(rowKey));
+                    if (refusal.isPresent()) {
+                        return new Reply.Refused<>(refusal.get());
+                    }
+                }
                 memory.forResults(bytes - bytesBefore, HEAP_BYTES_MAX);
                 if (bytes - bytesBefore > TooManyEvents.BYTES_MAX) {
                     return eventsBefore == 0
@@ -92,6 +104,18 @@ record ChangeReader(Stored stored, KeyRange range, long previousFrom, MemoryBudg
                 }
             }
         }
+    }
+
+    /** Returns the error if a change in the range is followed by too many sorted ones that are all in the range. */
+    private Optional<TooManyEvents> probe(long revision, int sequence) {
+        return stored.findChange(revision, sequence + EVENTS_MAX)
+                .filter(last -> last.sortedBefore() >= EVENTS_MAX
+                        && range.contains(last.keyValue().key()))
+                .map(_ -> new TooManyEvents(
+                        revision,
+                        stored.change(revision, sequence + EVENTS_MAX / 2)
+                                .keyValue()
+                                .key()));
     }
 
     private WatchEvent event(Rows.Change change) {

@@ -289,7 +289,8 @@ final class WriteOverlay implements Values, AutoCloseable {
         slot.replace(next, writing);
         counters.advance(writing);
         long unwrittenBytes = eventBytes + (long) BATCH_COPIES * batch.length();
-        if (unwrittenBytes < stepBytes) {
+        // The first step costs a checkpoint, so it is large. Smaller ones leave the garbage collector less to copy.
+        if (unwrittenBytes < (hasWrittenStep ? stepBytes / 4 : stepBytes)) {
             memory.forChanges(unwrittenBytes);
         } else {
             writeStep();
