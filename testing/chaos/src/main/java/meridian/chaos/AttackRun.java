@@ -1,21 +1,26 @@
 package meridian.chaos;
 
+import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.chaos.attack.Attack;
+import meridian.chaos.attack.Attacker;
 import meridian.chaos.attack.LegitimateClient;
 import meridian.chaos.attack.Target;
 import meridian.chaos.base.Await;
+import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.load.StoreClient;
 import meridian.protocol.AccessGrpc;
@@ -23,8 +28,7 @@ import meridian.protocol.CreateTokenRequest;
 import meridian.testkit.FreePorts;
 
 /**
- * A cluster with access control and a gateway on each node, used by ordinary clients while unauthenticated ones attack
- * it.
+ * A cluster with access control and a gateway on each node, used by ordinary clients while others attack it.
  */
 final class AttackRun implements AutoCloseable {
     static final String SETTINGS = NodeFile.SMALL + """
@@ -47,10 +51,13 @@ final class AttackRun implements AutoCloseable {
     private final ProcessCluster cluster;
     private final Map<NodeProcess, Target> targets;
     private final Map<NodeProcess, LegitimateClient> customers = new LinkedHashMap<>();
+    private final Collection<StoreClient> clients;
     private long logBytes;
+    private long bugs;
 
-    private AttackRun(ProcessCluster cluster, Map<NodeProcess, Target> targets) {
+    private AttackRun(ProcessCluster cluster, Map<NodeProcess, Target> targets, Collection<StoreClient> clients) {
         this.cluster = cluster;
+        this.clients = clients;
         this.targets = targets;
     }
 
@@ -62,32 +69,40 @@ final class AttackRun implements AutoCloseable {
             gateways.put(node, gateway);
             Folders.write(node.place().folder().resolve("edge.yaml"), gatewayAt(gateway));
             Folders.write(node.place().folder().resolve("users.txt"), USERS);
+            Folders.write(
+                    Folders.create(node.place().folder().resolve("public/files"))
+                            .resolve("page.txt"),
+                    "text");
         }
         cluster.start();
         NodeProcess first = cluster.nodes().getFirst();
-        LegitimateClient.addUsers(first.place().client());
-        String rootToken = createToken(first, "root");
-        String guestToken = createToken(first, Target.GUEST);
+        LegitimateClient.addRoot(first.place().client());
+        Map<NodeProcess, StoreClient> clients = new LinkedHashMap<>();
+        cluster.nodes()
+                .forEach(node -> clients.put(node, new StoreClient(node.place().endpoint())));
+        Channel channel = Objects.requireNonNull(clients.get(first)).channel();
+        String rootToken = AccessGrpc.newBlockingStub(channel)
+                .createToken(CreateTokenRequest.newBuilder().setUser("root").build())
+                .getSecret();
+        List<Attacker> attackers = Attacker.createAll(channel);
         LegitimateClient.enableAccessControl(first.place().client());
         Map<NodeProcess, Target> targets = new LinkedHashMap<>();
-        gateways.forEach(
-                (node, gateway) -> targets.put(node, new Target(node.place(), gateway, node.pid(), guestToken)));
+        gateways.forEach((node, gateway) -> targets.put(
+                node,
+                new Target(
+                        node.place(),
+                        gateway,
+                        node.pid(),
+                        Objects.requireNonNull(clients.get(node)).channel(),
+                        attackers)));
         Target any = targets.values().iterator().next();
         Await.until("the bucket and the topic exist", READY_MAX, () -> LegitimateClient.prepare(any, rootToken));
-        AttackRun siege = new AttackRun(cluster, targets);
+        AttackRun siege = new AttackRun(cluster, targets, clients.values());
         targets.forEach((node, target) -> siege.customers.put(node, new LegitimateClient(target, rootToken)));
         siege.awaitService();
         siege.logBytes = siege.measureLogs();
         siege.waits();
         return siege;
-    }
-
-    private static String createToken(NodeProcess node, String user) {
-        try (StoreClient client = new StoreClient(node.place().endpoint())) {
-            return AccessGrpc.newBlockingStub(client.channel())
-                    .createToken(CreateTokenRequest.newBuilder().setUser(user).build())
-                    .getSecret();
-        }
     }
 
     private void awaitService() {
@@ -105,6 +120,8 @@ final class AttackRun implements AutoCloseable {
                   - match: {path: "/admin/*"}
                     answer: {text: "for operators only"}
                     guard: {basic: {users: users.txt}}
+                  - match: {path: "/files/*"}
+                    files: {folder: public}
                   - answer: {text: "for everybody"}
                 """.formatted(listener);
     }
@@ -138,10 +155,27 @@ final class AttackRun implements AutoCloseable {
         if (logBytes - before > LOG_BYTES_MAX * targets.size()) {
             problems.add(attack.word() + " made the nodes write " + (logBytes - before) + " bytes to their logs");
         }
+        long bugsBefore = bugs;
+        bugs = countUnexpectedErrors();
+        if (bugs > bugsBefore) {
+            problems.add(attack.word() + " caused " + (bugs - bugsBefore) + " unexpected errors: see the nodes' logs");
+        }
         if (!isFirstDeedKnown()) {
             problems.add(attack.word() + " evicted the creation of the first user from the audit log");
         }
         return problems;
+    }
+
+    private long countUnexpectedErrors() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> Await.present(
+                                node.id() + " serves its metrics", READY_MAX, () -> cluster.metrics(node))
+                        .lines()
+                        .filter(line -> line.startsWith("meridian_unexpected_errors_total"))
+                        .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                        .findFirst()
+                        .orElseThrow(() -> new ChaosFailure(node.id() + " does not report its unexpected errors.")))
+                .sum();
     }
 
     private boolean isFirstDeedKnown() {
@@ -189,11 +223,13 @@ final class AttackRun implements AutoCloseable {
             case CACHE -> "the cache";
             case S3 -> "S3";
             case KAFKA -> "Kafka";
+            case OPERATIONS -> "operations";
         };
     }
 
     @Override
     public void close() {
         customers.values().forEach(LegitimateClient::close);
+        clients.forEach(StoreClient::close);
     }
 }

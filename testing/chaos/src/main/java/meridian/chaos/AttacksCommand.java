@@ -14,11 +14,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Runs unauthenticated attacks on a cluster with access control, and reports their effect on ordinary clients. */
+/** Runs attacks on a cluster with access control, and reports their effect on ordinary clients. */
 @Command(
         name = "attacks",
         description =
-                "Attacks all ports of a cluster, unauthenticated and as a user without permissions, while ordinary clients must be served throughout.")
+                "Attacks all ports of a cluster, unauthenticated, as a user without permissions and as users with small grants of every kind, while ordinary clients must be served throughout.")
 final class AttacksCommand implements Callable<Integer> {
     /** The longest allowed outage for an ordinary client. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);

@@ -10,7 +10,7 @@ import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * Attacks by an unauthenticated client, or a user without permissions. Each takes some seconds and always terminates.
+ * Attacks by an unauthenticated client, or a user with few or no permissions. Each takes some seconds and always terminates.
  */
 public enum Attack {
     UNFINISHED_CALLS("calls with large headers that never send a request") {
@@ -38,7 +38,9 @@ public enum Attack {
             String body = "{\"success\":[" + String.join(",", steps) + "]}";
             for (int i = 0; i < 5; i++) {
                 respond(target.client(), Texts.post("/v3/kv/txn", body));
-                respond(target.client(), Texts.post("/v3/kv/txn", body, "Authorization: " + target.guestToken()));
+                for (Attacker attacker : target.attackers()) {
+                    respond(target.client(), Texts.post("/v3/kv/txn", body, attacker.header()));
+                }
             }
         }
     },
@@ -130,6 +132,48 @@ public enum Attack {
         }
     },
 
+    OPERATIONS("every operation with hostile text, and large requests at once") {
+        @Override
+        void strike(Target target) throws IOException {
+            GrantAttacks.operations(target);
+        }
+    },
+    WAITING_OPERATIONS("many operations that wait") {
+        @Override
+        void strike(Target target) throws IOException {
+            GrantAttacks.waitingOperations(target);
+        }
+    },
+    LARGE_ENTRIES("small requests that copy, return or delete many keys") {
+        @Override
+        void strike(Target target) throws IOException {
+            GrantAttacks.largeEntries(target);
+        }
+    },
+    REGISTRY_REQUESTS("blocking queries and large documents for the registry") {
+        @Override
+        void strike(Target target) throws IOException {
+            GrantAttacks.registry(target);
+        }
+    },
+    SUBSCRIPTIONS("a large message for thousands of subscriptions") {
+        @Override
+        void strike(Target target) throws IOException {
+            GrantAttacks.messaging(target);
+        }
+    },
+    FILE_HEADERS("unusual conditional and range headers for a file") {
+        @Override
+        void strike(Target target) throws IOException {
+            for (String name :
+                    List.of("If-Modified-Since", "If-Unmodified-Since", "If-Range", "If-None-Match", "Range")) {
+                for (String value :
+                        List.of("x".repeat(65), "9".repeat(4_000), "bytes=" + "0-0,".repeat(500), "bytes=-")) {
+                    respond(target.gateway(), Texts.get("/files/page.txt", name + ": " + value));
+                }
+            }
+        }
+    },
     KAFKA_PROCESS("Kafka's process is suspended, and then killed") {
         @Override
         void strike(Target target) throws IOException {

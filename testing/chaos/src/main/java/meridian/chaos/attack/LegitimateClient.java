@@ -8,12 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.flow.FlowApi;
 import meridian.s3.ObjectName;
+import meridian.zookeeper.ZkApi;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -25,7 +28,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /** A root client that continuously uses all protocols of a node, and measures the longest wait for each. */
 public final class LegitimateClient implements AutoCloseable {
-    static final String BUCKET = "customer";
+    private static final String BUCKET = "customer";
 
     private static final String TOPIC = "customer";
     private static final String HTTP_OK = "HTTP/1.1 200";
@@ -49,13 +52,18 @@ public final class LegitimateClient implements AutoCloseable {
                 node.place().port("cache"),
                 Texts.resp("AUTH", "root", token) + Texts.resp("SET", "customer", "v") + Texts.resp("QUIT"),
                 "+OK\r\n+OK");
-        begin(Use.S3, node.s3(), put(node, token, "key-" + node.place().id()), HTTP_OK);
+        begin(
+                Use.S3,
+                node.s3(),
+                put(node, token, new ObjectName(BUCKET, "key-" + node.place().id())),
+                HTTP_OK);
         producer = new KafkaProducer<>(kafka(node, token), new StringSerializer(), new StringSerializer());
         begin(Use.KAFKA, this::produce);
+        begin(Use.OPERATIONS, () -> node.run(token, FlowApi.LIST, "true"));
     }
 
-    private static String put(Target node, String token, String key) {
-        return Texts.s3(node.s3(), token, "PUT", new ObjectName(BUCKET, key), Map.of()) + "Content-Length: 0\r\n\r\n";
+    private static String put(Target node, String token, ObjectName name) {
+        return Texts.s3(node.s3(), token, "PUT", name, Map.of()) + "Content-Length: 0\r\n\r\n";
     }
 
     private static Map<String, Object> kafka(Target node, String token) {
@@ -78,7 +86,7 @@ public final class LegitimateClient implements AutoCloseable {
         }
     }
 
-    /** Creates the bucket and the topic, and so starts S3 and Kafka. Returns whether both exist. */
+    /** Creates the buckets and the topic, and starts S3, Kafka and ZooKeeper. Returns whether all are ready. */
     public static boolean prepare(Target node, String token) {
         try (Admin admin = Admin.create(kafka(node, token))) {
             admin.createTopics(List.of(new NewTopic(TOPIC, Optional.empty(), Optional.empty())))
@@ -89,7 +97,10 @@ public final class LegitimateClient implements AutoCloseable {
                 return false;
             }
         }
-        return send(node.s3(), put(node, token, "")).matches("(?s)HTTP/1.1 (200|409).*");
+        return Stream.of(BUCKET, Attacker.RESOURCE)
+                        .allMatch(bucket -> send(node.s3(), put(node, token, new ObjectName(bucket, "")))
+                                .matches("(?s)HTTP/1.1 (200|409).*"))
+                && node.run(token, ZkApi.EXECUTE, "{\"verb\":\"GET\",\"path\":\"/\"}");
     }
 
     public enum Use {
@@ -98,7 +109,8 @@ public final class LegitimateClient implements AutoCloseable {
         HEALTH,
         CACHE,
         S3,
-        KAFKA
+        KAFKA,
+        OPERATIONS
     }
 
     /** The time since the last response, and its maximum. */
@@ -165,11 +177,9 @@ public final class LegitimateClient implements AutoCloseable {
         return waits.values().stream().allMatch(wait -> wait.isServed(ticker));
     }
 
-    /** Creates the users root and {@link Target#GUEST}. */
-    public static void addUsers(Address node) {
-        for (String user : List.of("root", Target.GUEST)) {
-            require(node, "/v3/auth/user/add", "{\"name\":\"" + user + "\",\"password\":\"" + PASSWORD + "\"}");
-        }
+    public static void addRoot(Address node) {
+        require(node, "/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"" + PASSWORD + "\"}");
+
         require(node, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
     }
 

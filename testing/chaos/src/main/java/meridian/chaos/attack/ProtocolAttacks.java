@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Address;
@@ -27,7 +28,9 @@ final class ProtocolAttacks {
     static void kafkaSizes(Target target) throws IOException {
         Attack.hold(target.kafkaLogins(), 1_120, int32(512 << 10));
         Attack.hold(target.place().port("kafka"), 8, int32(16_000_000));
-        Attack.hold(target.kafkaLogins(), 8, kafkaLogin(target) + int32(16_000_000));
+        for (Attacker attacker : target.attackers()) {
+            Attack.hold(target.kafkaLogins(), 8, kafkaLogin(attacker) + int32(16_000_000));
+        }
         Attack.hold(target.place().port("kafka"), 2_100, int32(16_000));
     }
 
@@ -39,12 +42,16 @@ final class ProtocolAttacks {
                     new DescribeGroupsRequestData().setGroups(List.of(i + "x".repeat(15_000)))));
         }
         Attack.hold(target.place().port("kafka"), 4, requests.toString());
-        Attack.hold(target.kafkaLogins(), 4, kafkaLogin(target) + requests);
+        for (Attacker attacker : target.attackers()) {
+            Attack.hold(target.kafkaLogins(), 4, kafkaLogin(attacker) + requests);
+        }
     }
 
     static void kafkaProcess(Target target) throws IOException {
         ProcessHandle broker = ProcessHandle.of(target.pid())
-                .flatMap(node -> node.children().findFirst())
+                .flatMap(node -> node.children()
+                        .filter(child -> child.info().commandLine().orElse("").contains("kafka"))
+                        .findFirst())
                 .orElseThrow(() -> new ChaosFailure(target.place().id() + " has no process for Kafka."));
         new ProcessBuilder("sh", "-c", "kill -STOP " + broker.pid())
                 .start()
@@ -54,8 +61,8 @@ final class ProtocolAttacks {
         broker.destroyForcibly();
     }
 
-    private static String kafkaLogin(Target target) {
-        byte[] login = ("\0" + Target.GUEST + "\0" + target.guestToken()).getBytes(StandardCharsets.US_ASCII);
+    private static String kafkaLogin(Attacker attacker) {
+        byte[] login = ("\0" + attacker.name() + "\0" + attacker.token()).getBytes(StandardCharsets.US_ASCII);
         return kafka(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN"))
                 + kafka(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData().setAuthBytes(login));
     }
@@ -73,7 +80,9 @@ final class ProtocolAttacks {
 
     static void cache(Target target) throws IOException {
         Address port = target.place().port("cache");
-        for (String login : List.of("", Texts.resp("AUTH", Target.GUEST, target.guestToken()))) {
+        List<String> logins = new ArrayList<>(List.of(""));
+        target.attackers().forEach(attacker -> logins.add(Texts.resp("AUTH", attacker.name(), attacker.token())));
+        for (String login : logins) {
             Attack.hold(port, 40, login + "*2\r\n$3\r\nGET\r\n$16000000\r\n" + "x".repeat(4_000_000));
             Attack.hold(port, 20, login + "*" + "0".repeat(1_000_000));
             Attack.hold(
@@ -82,20 +91,28 @@ final class ProtocolAttacks {
                     login
                             + Texts.resp("EVAL", "return unpack({},1,2^30)", "0")
                             + Texts.resp("EVAL", "while true do end", "0")
+                            + Texts.resp("SETRANGE", Attacker.RESOURCE, "500000000", "x")
+                            + Texts.resp("SETBIT", Attacker.RESOURCE, "4000000000", "1")
                             + Texts.resp("PSUBSCRIBE", "*a".repeat(500_000)));
         }
     }
 
     static void s3(Target target) throws IOException {
-        ObjectName bucket = new ObjectName(LegitimateClient.BUCKET, "");
-        String create = Texts.s3(target.s3(), target.guestToken(), "PUT", new ObjectName("new", ""), Map.of());
-        String delete = Texts.s3(target.s3(), target.guestToken(), "POST", bucket, Map.of("delete", ""));
+        for (Attacker attacker : target.attackers()) {
+            s3(target, attacker);
+        }
+    }
+
+    private static void s3(Target target, Attacker attacker) throws IOException {
+        ObjectName bucket = new ObjectName(Attacker.RESOURCE, "");
+        String create = Texts.s3(target.s3(), attacker.token(), "PUT", new ObjectName("new", ""), Map.of());
+        String delete = Texts.s3(target.s3(), attacker.token(), "POST", bucket, Map.of("delete", ""));
         String document = "<Delete>" + "<Object><Key>k</Key></Object>".repeat(70_000) + "</Delete>";
         Attack.hold(target.s3(), 300, create + "Content-Length: 100\r\n\r\n");
         Attack.hold(
                 target.s3(),
                 300,
-                "POST /" + LegitimateClient.BUCKET + " HTTP/1.1\r\nContent-Type: multipart/form-data; boundary=b\r\n"
+                "POST /" + Attacker.RESOURCE + " HTTP/1.1\r\nContent-Type: multipart/form-data; boundary=b\r\n"
                         + "Content-Length: 100000\r\n\r\n--b");
         Attack.hold(target.s3(), 64, delete + "Content-Length: " + document.length() + "\r\n\r\n" + document);
     }
