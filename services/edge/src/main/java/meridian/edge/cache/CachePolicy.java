@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.edge.http.HeaderLists;
-import meridian.edge.http.HttpDate;
+import meridian.server.HttpDate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 

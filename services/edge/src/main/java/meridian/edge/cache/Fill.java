@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.edge.http.HttpDate;
 import meridian.edge.request.OwnHeaders;
+import meridian.server.HttpDate;
 import org.jspecify.annotations.Nullable;
 
 /**

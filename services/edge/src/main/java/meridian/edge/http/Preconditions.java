@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
 import java.util.OptionalLong;
+import meridian.server.HttpDate;
 
 /**
  * The preconditions of a request (RFC 9110, 13).

@@ -22,10 +22,10 @@ import meridian.edge.cache.CachedResponse;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.http.ByteRange;
 import meridian.edge.http.Encoding;
-import meridian.edge.http.HttpDate;
 import meridian.edge.http.Preconditions;
 import meridian.edge.proxy.RequestHandler.Upstream;
 import meridian.edge.request.Reply;
+import meridian.server.HttpDate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a response of the cache as the client asked for it: compressed, as a 304 or a range, and as fast as it reads. */

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import meridian.edge.http.HttpDate;
+import meridian.server.HttpDate;
 
 /**
  * State shared by all connections of one event loop.

@@ -11,10 +11,10 @@ import java.util.OptionalLong;
 import meridian.base.Bytes;
 import meridian.edge.http.ByteRange;
 import meridian.edge.http.Encoding;
-import meridian.edge.http.HttpDate;
 import meridian.edge.http.Preconditions;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
+import meridian.server.HttpDate;
 
 /** The file selected for a request. Applies the preconditions and ranges of RFC 9110. */
 record Selected(FileTree.File file, String type, Optional<Encoding> encoding, Destination.Folder config) {

@@ -69,4 +69,14 @@ class FileSenderTest {
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("0123456789");
         }
     }
+
+    @Test
+    void a_date_that_is_too_long_is_ignored(@TempDir Path folder) throws Exception {
+        Files.writeString(folder.resolve("digits"), "0123456789");
+        try (Gateway gateway = serving(folder);
+                Conversation client = Conversation.with(gateway.address("web").getPort())) {
+            client.send("GET /digits HTTP/1.1\nHost: a\nIf-Modified-Since: " + "a".repeat(65) + "\n\n");
+            assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ");
+        }
+    }
 }

@@ -1,12 +1,12 @@
 package meridian.files.s3;
 
-import io.netty.handler.codec.DateFormatter;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.s3.S3Error;
+import meridian.server.HttpDate;
 
 /** Conditional requests, with the precedence of RFC 9110. */
 final class Conditions {
@@ -51,9 +51,7 @@ final class Conditions {
 
     /** @param expected an HTTP date or an ISO 8601 time, compared in whole seconds */
     static void requireTime(Optional<String> expected, Instant actual) {
-        expected.map(text -> Optional.ofNullable(DateFormatter.parseHttpDate(text))
-                        .map(date -> date.toInstant())
-                        .orElseGet(() -> Instant.parse(text)))
+        expected.map(text -> HttpDate.instant(text).orElseGet(() -> Instant.parse(text)))
                 .ifPresent(time ->
                         S3Error.PreconditionFailed.unless(time.getEpochSecond() == actual.getEpochSecond(), FAILED));
     }
@@ -79,8 +77,8 @@ final class Conditions {
 
     private static Optional<Boolean> isNewer(S3Request request, String header, ObjectVersion version) {
         return request.header(header)
-                .map(DateFormatter::parseHttpDate)
-                .map(date -> version.modified().isAfter(date.toInstant()));
+                .flatMap(HttpDate::instant)
+                .map(date -> version.modified().isAfter(date));
     }
 
     private static boolean matches(String tags, ObjectVersion version) {

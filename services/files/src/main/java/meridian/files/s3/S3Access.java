@@ -1,6 +1,5 @@
 package meridian.files.s3;
 
-import io.netty.handler.codec.DateFormatter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +27,7 @@ import meridian.s3.S3Client;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
+import meridian.server.HttpDate;
 
 /**
  * Authentication and role-based authorization of S3 requests. Permissions are on names of the form {@code bucket/key}.
@@ -78,9 +78,8 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     private S3Request.Signed identifyV2(S3Request request, String id, String signature) {
         Optional<String> own = request.header("x-amz-date");
         String date = request.header("date").orElse("");
-        Instant time = Optional.ofNullable(DateFormatter.parseHttpDate(own.orElse(date)))
-                .orElseThrow(() -> S3Error.AccessDenied.because("The header Date or x-amz-date is missing."))
-                .toInstant();
+        Instant time = HttpDate.instant(own.orElse(date))
+                .orElseThrow(() -> S3Error.AccessDenied.because("The header Date or x-amz-date is missing."));
         S3Error.RequestTimeTooSkewed.unless(age(time).abs().compareTo(SKEW_MAX) <= 0, SKEWED);
         return verifyV2(request, id, signature, SigV2.stringsToSign(request, own.isPresent() ? "" : date));
     }

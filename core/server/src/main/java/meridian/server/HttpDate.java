@@ -1,4 +1,4 @@
-package meridian.edge.http;
+package meridian.server;
 
 import io.netty.handler.codec.DateFormatter;
 import java.time.Instant;
@@ -6,16 +6,20 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Date;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Clock;
 import org.jspecify.annotations.Nullable;
 
-/** The value of the Date header, to a second. For one event loop. */
+/** Dates in HTTP headers. An instance caches the value of the Date header for one event loop. */
 public final class HttpDate {
     private static final DateTimeFormatter FORMAT = DateTimeFormatter.ofPattern(
                     "EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
+
+    /** Netty's parser throws for a longer text. */
+    private static final int LENGTH_MAX = 64;
 
     private final Clock clock;
     private long second;
@@ -39,9 +43,14 @@ public final class HttpDate {
     }
 
     /** In Unix milliseconds; empty if the text is absent or not a date. */
-    @SuppressWarnings("JavaUtilDate") // Netty's parser returns one.
     public static OptionalLong parse(@Nullable String text) {
-        Date date = text == null ? null : DateFormatter.parseHttpDate(text);
-        return date == null ? OptionalLong.empty() : OptionalLong.of(date.getTime());
+        return instant(text).map(date -> OptionalLong.of(date.toEpochMilli())).orElse(OptionalLong.empty());
+    }
+
+    /** Empty if the text is absent or not a date. */
+    @SuppressWarnings("JavaUtilDate") // Netty's parser returns one.
+    public static Optional<Instant> instant(@Nullable String text) {
+        Date date = text == null || text.length() > LENGTH_MAX ? null : DateFormatter.parseHttpDate(text);
+        return Optional.ofNullable(date).map(Date::toInstant);
     }
 }
