@@ -9,11 +9,15 @@ public final class Spelling {
     /** At a greater edit distance it is another word, not a typo. */
     private static final int SLIPS_MAX = 3;
 
+    /** The distance takes quadratic time. */
+    private static final int LENGTH_MAX = 100;
+
     private Spelling() {}
 
     /** The closest known word, if it is within typo distance. */
     public static Optional<String> closest(String word, Collection<String> known) {
         return known.stream()
+                .filter(other -> word.length() <= LENGTH_MAX && Math.abs(other.length() - word.length()) <= SLIPS_MAX)
                 .min(Comparator.comparingInt(other -> distance(word, other)))
                 .filter(other -> distance(word, other) <= Math.min(SLIPS_MAX, word.length() / 2));
     }
@@ -28,19 +32,19 @@ public final class Spelling {
 
     /** The Levenshtein distance. */
     static int distance(String one, String other) {
-        int[] previous = new int[other.length() + 1];
+        int[] row = new int[other.length() + 1];
         for (int j = 0; j <= other.length(); j++) {
-            previous[j] = j;
+            row[j] = j;
         }
         for (int i = 1; i <= one.length(); i++) {
-            int[] current = new int[other.length() + 1];
-            current[0] = i;
+            int diagonal = row[0];
+            row[0] = i;
             for (int j = 1; j <= other.length(); j++) {
-                int replaced = previous[j - 1] + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
-                current[j] = Math.min(replaced, 1 + Math.min(previous[j], current[j - 1]));
+                int replaced = diagonal + (one.charAt(i - 1) == other.charAt(j - 1) ? 0 : 1);
+                diagonal = row[j];
+                row[j] = Math.min(replaced, 1 + Math.min(row[j], row[j - 1]));
             }
-            previous = current;
         }
-        return previous[other.length()];
+        return row[other.length()];
     }
 }

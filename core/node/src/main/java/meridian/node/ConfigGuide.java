@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import meridian.component.Component;
 import meridian.component.NodeReport;
@@ -88,8 +87,7 @@ public final class ConfigGuide {
         return settings;
     }
 
-    private static void collect(
-            String path, JsonNode group, Map<String, RawSettings> written, List<NodeReport.Setting> settings) {
+    private static void collect(String path, JsonNode group, RawSettings written, List<NodeReport.Setting> settings) {
         group.get("properties").properties().forEach(entry -> {
             String key = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
             JsonNode content = entry.getValue();
@@ -98,8 +96,8 @@ public final class ConfigGuide {
             } else {
                 settings.add(new NodeReport.Setting(
                         key,
-                        Optional.ofNullable(written.get(key))
-                                .or(() -> formerKey(path, group, entry.getKey()).map(written::get))
+                        written.get(key)
+                                .or(() -> formerKey(path, group, entry.getKey()).flatMap(written::get))
                                 .map(found -> new NodeReport.Given(found.text(), found.line())),
                         content.path("default").asText(),
                         content.path("description").asText()));

@@ -20,7 +20,7 @@ public final class PipelineFile {
 
     private final Draft<Pipeline> draft;
     private final Pipeline pipeline;
-    private final Map<String, RawSettings> values;
+    private final RawSettings values;
     private final List<String> lines;
     private final List<String> errors = new ArrayList<>();
 
@@ -54,15 +54,19 @@ public final class PipelineFile {
 
     /** @param lineInValue from 1; 0 if it is unknown */
     public String error(String path, int lineInValue, String message) {
-        int line = RawSettings.lineOf(values, path);
+        int line = values.lineOf(path);
         boolean isBlock = lineInValue > 0 && lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
         return "line " + (line + (isBlock ? lineInValue : 0)) + ": " + path + ": " + message;
     }
 
     private void require(boolean condition, String path, String message) {
-        if (!condition && draft.isValid(path)) {
+        if (!condition && isWorthReporting(path)) {
             errors.add(error(path, message));
         }
+    }
+
+    private boolean isWorthReporting(String path) {
+        return errors.size() < ConfigFile.PROBLEMS_MAX && draft.isValid(path);
     }
 
     private void validate() {
@@ -103,7 +107,8 @@ public final class PipelineFile {
 
     private void onlyFor(boolean applies, String what, String at, String... keys) {
         Stream.of(keys)
-                .forEach(key -> require(applies || !values.containsKey(at + key), at + key, "applies only to " + what));
+                .forEach(
+                        key -> require(applies || values.get(at + key).isEmpty(), at + key, "applies only to " + what));
     }
 
     private void validateInput(String at, Source source) {
@@ -177,7 +182,7 @@ public final class PipelineFile {
 
     private void requireKnown(String path, String what, Collection<String> names, Collection<String> known) {
         names.stream()
-                .filter(name -> !known.contains(name) && draft.isValid(path))
+                .filter(name -> !known.contains(name) && isWorthReporting(path))
                 .forEach(name -> errors.add(error(path, unknown(what, name, known))));
     }
 

@@ -3,7 +3,11 @@ package meridian.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -58,5 +62,18 @@ class PipelineFileTest {
     void the_schema_describes_nested_keys() {
         assertThat(PipelineFile.schema().at("/properties/sources/additionalProperties/properties/postgres/required"))
                 .hasToString("[\"connection\",\"table\"]");
+    }
+
+    @Test
+    void a_long_key_with_many_children_takes_little_memory() {
+        String children =
+                IntStream.range(0, 5_000).mapToObj(Integer::toHexString).collect(Collectors.joining(","));
+        String file = "? " + "k".repeat(30_000) + "\n: {" + children + "}";
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThatThrownBy(() -> PipelineFile.parse(file)).hasMessageContaining("no such key");
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64 << 20);
     }
 }

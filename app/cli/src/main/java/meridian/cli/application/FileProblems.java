@@ -2,8 +2,10 @@ package meridian.cli.application;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -48,12 +50,15 @@ final class FileProblems {
         try {
             return Optional.of(work.get());
         } catch (IllegalArgumentException | Failure e) {
-            String.valueOf(e.getMessage()).lines().forEach(message -> addFromExcerpt(path, excerpt, message));
+            Map<String, YamlTree> parsed = new HashMap<>();
+            Supplier<YamlTree> tree = () -> parsed.computeIfAbsent(excerpt, YamlTree::new);
+            long lines = excerpt.lines().count();
+            String.valueOf(e.getMessage()).lines().forEach(message -> addFromExcerpt(path, tree, lines, message));
             return Optional.empty();
         }
     }
 
-    private void addFromExcerpt(List<String> path, String excerpt, String message) {
+    private void addFromExcerpt(List<String> path, Supplier<YamlTree> excerpt, long lines, String message) {
         Matcher located = WITH_LINE.matcher(message);
         if (!located.matches()) {
             add(path, message);
@@ -61,8 +66,8 @@ final class FileProblems {
         }
         int line = Integer.parseInt(located.group(1));
         List<String> inFile = new ArrayList<>(path);
-        if (line <= excerpt.lines().count()) {
-            inFile.addAll(new YamlTree(excerpt).pathAt(line));
+        if (line <= lines) {
+            inFile.addAll(excerpt.get().pathAt(line));
         }
         rejected.add(inFile);
         problems.add(new Problem(file.lineOf(inFile), prefix(path) + located.group(2)));

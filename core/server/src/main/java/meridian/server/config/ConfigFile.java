@@ -33,6 +33,9 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /** One group of keys in a YAML file. A value may contain {@code ${env:NAME}} if the reader supplies the environment. */
 public final class ConfigFile implements Fields {
+    /** Reading ends after this many, because each problem may cost as much time and memory as the whole file. */
+    public static final int PROBLEMS_MAX = 100;
+
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
     private static final int UNTRUSTED_LENGTH_MAX = 64 << 10;
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
@@ -79,10 +82,16 @@ public final class ConfigFile implements Fields {
             String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
         List<Problem> problems = new ArrayList<>();
         References references = new References();
-        T value = new ConfigFile(folder, environment, "", 1, problems, references).read(part, "", parse(yaml));
-        problems.addAll(references.problems());
-        problems.sort(Comparator.comparingInt(Problem::line));
-        return new Draft<>(value, problems);
+        try {
+            T value = new ConfigFile(folder, environment, "", 1, problems, references).read(part, "", parse(yaml));
+            problems.addAll(references.problems());
+            problems.sort(Comparator.comparingInt(Problem::line));
+            return new Draft<>(value, problems);
+        } catch (TooManyProblems _) {
+            problems.sort(Comparator.comparingInt(Problem::line));
+            problems.add(new Problem(problems.getLast().line(), "there are more problems than these"));
+            throw new InvalidConfigException(problems);
+        }
     }
 
     /** As {@code read} for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
@@ -90,7 +99,7 @@ public final class ConfigFile implements Fields {
         return draftUntrusted(yaml, part).orThrow();
     }
 
-    /** As above, but it throws only if the text is not YAML, or exceeds those limits. */
+    /** As above, but it throws only if the text is not YAML, exceeds those limits, or has too many problems. */
     public static <T> Draft<T> draftUntrusted(String yaml, Part<T> part) {
         parseUntrusted(yaml);
         return draft(yaml, Path.of(""), _ -> Optional.empty(), part);
@@ -141,7 +150,7 @@ public final class ConfigFile implements Fields {
     private <T> T read(Part<T> part, String where, Node node) {
         int begin = line(node.getStartMark());
         if (!(node instanceof MappingNode mapping)) {
-            problems.add(new Problem(begin, where + ": keys belong here, not '" + shown(node) + "'"));
+            report(new Problem(begin, where + ": keys belong here, not '" + shown(node) + "'"));
             return Description.defaults(part);
         }
         ConfigFile inner = new ConfigFile(folder, environment, where, begin, problems, references);
@@ -154,7 +163,7 @@ public final class ConfigFile implements Fields {
         } catch (IllegalArgumentException e) {
             if (problems.size() == before) {
                 for (String problem : String.valueOf(e.getMessage()).split("; ", -1)) {
-                    problems.add(new Problem(begin, problem.startsWith(where) ? problem : where + ": " + problem));
+                    report(new Problem(begin, problem.startsWith(where) ? problem : where + ": " + problem));
                 }
             }
             inner.readRemaining(part);
@@ -175,7 +184,7 @@ public final class ConfigFile implements Fields {
     @Override
     public void check(boolean condition, String name, String problem) {
         if (!condition && problems.stream().noneMatch(each -> each.text().startsWith(within(name) + ": "))) {
-            problems.add(new Problem(lines.getOrDefault(name, line), path.isEmpty() ? problem : path + ": " + problem));
+            report(new Problem(lines.getOrDefault(name, line), path.isEmpty() ? problem : path + ": " + problem));
         }
     }
 
@@ -198,8 +207,20 @@ public final class ConfigFile implements Fields {
                                         .orElse("known here: " + String.join(", ", known))));
     }
 
+    private void report(Problem problem) {
+        if (problems.size() >= PROBLEMS_MAX) {
+            throw new TooManyProblems();
+        }
+        problems.add(problem);
+    }
+
+    /** It is not an {@link IllegalArgumentException}, after which reading continues. */
+    private static final class TooManyProblems extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     private void reportError(String name, String what) {
-        problems.add(new Problem(lines.getOrDefault(name, line), within(name) + ": " + what));
+        report(new Problem(lines.getOrDefault(name, line), within(name) + ": " + what));
     }
 
     private String within(String name) {
@@ -255,13 +276,12 @@ public final class ConfigFile implements Fields {
                 return value;
             }
         } catch (NoSuchElementException missing) {
-            problems.add(new Problem(line(node.getStartMark()), within(name) + ": " + missing.getMessage()));
+            report(new Problem(line(node.getStartMark()), within(name) + ": " + missing.getMessage()));
             return kind.parser().apply(kind.example());
         } catch (IllegalArgumentException _) {
             // The expected format is more helpful than the internal error.
         }
-        problems.add(
-                new Problem(line(node.getStartMark()), within(name) + ": '" + text + "' is not " + kind.expects()));
+        report(new Problem(line(node.getStartMark()), within(name) + ": '" + text + "' is not " + kind.expects()));
         return kind.parser().apply(kind.example());
     }
 

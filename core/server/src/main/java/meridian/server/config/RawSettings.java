@@ -1,11 +1,11 @@
 package meridian.server.config;
 
 import java.io.StringReader;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,31 +19,57 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A raw value from a configuration file, to show where a setting comes from. Environment variables are not substituted,
- * and secrets are omitted.
- *
- * @param line from 1
+ * The raw values of a configuration file, to show where a setting comes from. Environment variables are not substituted,
+ * and secrets are omitted. Values are looked up in the file's tree: a map of all paths would repeat each key for all
+ * keys below it.
  */
-public record RawSettings(String text, int line) {
+public final class RawSettings {
     private static final String HIDDEN = "(hidden)";
     private static final Pattern SECRET = Pattern.compile("password|secret|token|credential|jaas");
 
-    /** All values of a valid file, by full key path. */
-    public static Map<String, RawSettings> in(String yaml) {
-        Map<String, RawSettings> found = new LinkedHashMap<>();
-        Node root = new Yaml(new LoaderOptions()).compose(new StringReader(yaml));
-        if (root != null) {
-            collect("", root, found);
-        }
-        return found;
+    private final @Nullable Node root;
+
+    /** @param line from 1 */
+    public record Value(String text, int line) {}
+
+    private RawSettings(@Nullable Node root) {
+        this.root = root;
+    }
+
+    /** The file must be valid YAML. */
+    public static RawSettings in(String yaml) {
+        return new RawSettings(new Yaml(new LoaderOptions()).compose(new StringReader(yaml)));
+    }
+
+    /** @param path of a key, such as {@code process.command} */
+    public Optional<Value> get(String path) {
+        return find(root, path, true).map(node -> new Value(text(path, node), line(node)));
     }
 
     /** The line of a key's value, or else of the nearest group that contains it. */
-    public static int lineOf(Map<String, RawSettings> values, String path) {
-        RawSettings value = values.get(path);
-        return value != null
-                ? value.line
-                : path.contains(".") ? lineOf(values, path.substring(0, path.lastIndexOf('.'))) : 1;
+    public int lineOf(String path) {
+        return find(root, path, false).map(RawSettings::line).orElse(1);
+    }
+
+    /** A key may contain dots, so several may be a prefix of the path. */
+    private static Optional<Node> find(@Nullable Node group, String path, boolean exactly) {
+        Optional<Node> nearest = Optional.empty();
+        for (NodeTuple entry : group instanceof MappingNode mapping ? mapping.getValue() : List.<NodeTuple>of()) {
+            String key = ConfigFile.shown(entry.getKeyNode());
+            Node value = entry.getValueNode();
+            if (path.equals(key)) {
+                return Optional.of(value);
+            }
+            if (nearest.isEmpty() && path.startsWith(key) && path.charAt(key.length()) == '.') {
+                nearest = find(value, path.substring(key.length() + 1), exactly)
+                        .or(() -> Optional.of(value).filter(_ -> !exactly));
+            }
+        }
+        return nearest;
+    }
+
+    private static int line(Node node) {
+        return node.getStartMark().getLine() + 1;
     }
 
     /** The keys whose values differ between two such files, secrets too. */
@@ -62,19 +88,6 @@ public record RawSettings(String text, int line) {
         return Objects.equals(before, after) ? Stream.empty() : Stream.of(path);
     }
 
-    private static void collect(String path, Node node, Map<String, RawSettings> found) {
-        if (!path.isEmpty()) {
-            found.put(
-                    path, new RawSettings(text(path, node), node.getStartMark().getLine() + 1));
-        }
-        if (node instanceof MappingNode mapping) {
-            for (NodeTuple entry : mapping.getValue()) {
-                String key = text("", entry.getKeyNode());
-                collect(path.isEmpty() ? key : path + "." + key, entry.getValueNode(), found);
-            }
-        }
-    }
-
     private static String text(String key, Node node) {
         return switch (node) {
             case ScalarNode scalar -> isSecret(key) ? HIDDEN : scalar.getValue();
@@ -82,8 +95,8 @@ public record RawSettings(String text, int line) {
                 list.getValue().stream().map(each -> text(key, each)).collect(Collectors.joining(", "));
             case MappingNode group ->
                 group.getValue().stream()
-                        .map(entry -> text("", entry.getKeyNode()) + ": "
-                                + text(text("", entry.getKeyNode()), entry.getValueNode()))
+                        .map(entry -> ConfigFile.shown(entry.getKeyNode()) + ": "
+                                + text(ConfigFile.shown(entry.getKeyNode()), entry.getValueNode()))
                         .collect(Collectors.joining(", ", "{", "}"));
             default -> "";
         };

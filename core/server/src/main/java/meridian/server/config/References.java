@@ -29,6 +29,7 @@ final class References {
         return all.stream()
                 .filter(each ->
                         !groups.getOrDefault(each.group, Set.of(each.name)).contains(each.name))
+                .limit(ConfigFile.PROBLEMS_MAX)
                 .map(this::problem)
                 .toList();
     }

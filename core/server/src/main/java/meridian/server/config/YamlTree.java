@@ -54,7 +54,10 @@ public final class YamlTree {
 
     /** The last path that begins on or before this line. */
     public List<String> pathAt(int line) {
-        return lines.keySet().stream().filter(path -> lineOf(path) <= line).reduce(List.of(), (_, last) -> last);
+        return lines.entrySet().stream()
+                .filter(path -> path.getValue() <= line)
+                .map(Map.Entry::getKey)
+                .reduce(List.of(), (_, last) -> last);
     }
 
     public static List<String> append(List<String> path, String key) {

@@ -2,14 +2,13 @@ package meridian.autoscale.spec;
 
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import meridian.server.config.Draft;
 import meridian.server.config.RawSettings;
 
 /** Collects the errors of a file that was parsed, with their line numbers. */
 public final class FileErrors {
-    private final Map<String, RawSettings> values;
+    private final RawSettings values;
     private final Set<String> errors = new LinkedHashSet<>();
 
     private final Draft<?> draft;
@@ -30,13 +29,15 @@ public final class FileErrors {
     }
 
     boolean isSet(String path) {
-        return values.containsKey(path) && !values.get(path).text().matches("|~|null");
+        return values.get(path)
+                .filter(value -> !value.text().matches("|~|null"))
+                .isPresent();
     }
 
     /** @param path of a key, such as {@code process.command} */
     public void require(boolean condition, String path, String message) {
         if (!condition && draft.isValid(path)) {
-            errors.add("line " + RawSettings.lineOf(values, path) + ": " + path + ": " + message);
+            errors.add("line " + values.lineOf(path) + ": " + path + ": " + message);
         }
     }
 
