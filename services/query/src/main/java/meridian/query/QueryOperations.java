@@ -145,17 +145,20 @@ final class QueryOperations {
         });
     }
 
+    /** DuckDB numbers repeated names, and _value is the JSON of all fields. */
+    static boolean reveals(String column, String masked) {
+        // Unless it is possessive, each repetition of a group takes stack space.
+        return column.matches("(?i)(_value|" + Pattern.quote(masked) + ")(_\\d++)*+");
+    }
+
     private void checkMasks(QueryApi.NewView view, List<String> columns) {
         Set<String> masked = view.masks().keySet();
         for (String name : masked) {
             if (!columns.contains(name)) {
                 throw new Refusal(Spelling.unknown("column", name, columns));
             }
-            // DuckDB numbers repeated names, and _value is the JSON of all fields.
-            Pattern copy = Pattern.compile("(?i)(_value|" + Pattern.quote(name) + ")(_\\d+)*");
             columns.stream()
-                    .filter(other ->
-                            !masked.contains(other) && copy.matcher(other).matches())
+                    .filter(other -> !masked.contains(other) && reveals(other, name))
                     .forEach(other -> {
                         throw new Refusal("Column \"" + other + "\" would reveal \"" + name
                                 + "\": leave it out or mask it, or rename it if it is unrelated.");
