@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import meridian.base.Address;
 import meridian.base.Amount;
 import meridian.base.Network;
+import meridian.server.Regexes;
 
 /** The kinds of values that more than one part of the configuration takes. */
 public final class Kinds {
@@ -54,7 +54,8 @@ public final class Kinds {
             new Kind<>("a number such as 1.5, greater than 0", "1.5", "number", List.of(), Kinds::parseFactor);
     public static final Kind<Boolean> YES_OR_NO =
             new Kind<>("true or false", "true", "boolean", List.of(), Kinds::parseYesOrNo);
-    public static final Kind<Pattern> REGEX = Kind.of("a regular expression", "[a-z]+", Kinds::parseRegex);
+    public static final Kind<com.google.re2j.Pattern> REGEX =
+            Kind.of("a regular expression in the syntax of RE2", "[a-z]+", Regexes::compile);
 
     private static final int NANOS_PER_MILLI = 1_000_000;
     private static final Pattern NAMES = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}");
@@ -132,13 +133,5 @@ public final class Kinds {
             case "false" -> false;
             default -> throw new IllegalArgumentException("neither true nor false");
         };
-    }
-
-    private static Pattern parseRegex(String text) {
-        try {
-            return Pattern.compile(text);
-        } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(e.getDescription(), e);
-        }
     }
 }

@@ -22,7 +22,7 @@ public record AcmeConfig(
     private static final Kind<String> DOMAIN =
             Kind.of("a domain such as www.example.org; no wildcards", "example.org", text -> {
                 String domain = text.toLowerCase(Locale.ROOT);
-                if (!domain.matches("[a-z0-9-]+(\\.[a-z0-9-]+)*")) {
+                if (!domain.matches("[a-z0-9-]+(\\.[a-z0-9-]++)*+")) {
                     throw new IllegalArgumentException("HTTP-01 validates only plain domains, and no wildcards");
                 }
                 return domain;

@@ -1,9 +1,9 @@
 package meridian.edge.guard;
 
+import com.google.re2j.Pattern;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;

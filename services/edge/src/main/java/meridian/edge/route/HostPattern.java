@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 record HostPattern(String name, boolean open) {
     static final HostPattern ANY = new HostPattern("", true);
 
-    private static final Pattern HOST = Pattern.compile("(\\*\\.)?[a-z0-9_-]+(\\.[a-z0-9_-]+)*|\\[[0-9a-f:.]+]");
+    private static final Pattern HOST = Pattern.compile("(\\*\\.)?[a-z0-9_-]+(\\.[a-z0-9_-]++)*+|\\[[0-9a-f:.]+]");
 
     static HostPattern parse(String text) {
         String host = text.toLowerCase(Locale.ROOT);

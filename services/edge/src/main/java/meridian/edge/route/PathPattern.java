@@ -1,5 +1,6 @@
 package meridian.edge.route;
 
+import com.google.re2j.Matcher;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -7,11 +8,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
 import meridian.edge.request.Target;
+import meridian.server.Regexes;
 
 /**
  * The paths that a route matches: {@code /a}, {@code /a/*} (also {@code /a} itself), {@code /users/{id}/posts}, or
@@ -20,7 +20,7 @@ import meridian.edge.request.Target;
  * @param segments the path segments; a name in braces matches any non-empty text
  * @param open whether more segments may follow
  */
-record PathPattern(String text, List<String> segments, boolean open, Optional<Pattern> regex) {
+record PathPattern(String text, List<String> segments, boolean open, Optional<com.google.re2j.Pattern> regex) {
     /** The capture name of the wildcard, without its leading slash. */
     static final String REST = "rest";
 
@@ -60,19 +60,16 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
         return pattern;
     }
 
-    private static Pattern regex(String text) {
+    private static com.google.re2j.Pattern regex(String text) {
+        if (text.startsWith("~\\")) {
+            throw new IllegalArgumentException("path '" + text
+                    + "' never matches, because the whole path must and that begins with a slash: write ~.*"
+                    + text.substring(1));
+        }
         try {
-            Pattern regex = Pattern.compile(text.substring(1));
-            if (regex.pattern().startsWith("\\")) {
-                throw new IllegalArgumentException("path '" + text
-                        + "' never matches, because the whole path must and that begins with a slash: write ~.*"
-                        + regex.pattern());
-            }
-            return regex;
-        } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(
-                    "path '" + text + "' is not a regular expression: " + e.getDescription() + " at " + e.getIndex(),
-                    e);
+            return Regexes.compile(text.substring(1));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("path '" + text + "' is not a regular expression: " + e.getMessage(), e);
         }
     }
 

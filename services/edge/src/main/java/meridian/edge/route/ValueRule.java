@@ -1,9 +1,9 @@
 package meridian.edge.route;
 
+import com.google.re2j.Pattern;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
+import meridian.server.Regexes;
 
 /**
  * Matcher for a header or parameter value: {@code *} for anything, {@code ~} and a regular expression for the whole
@@ -17,10 +17,9 @@ record ValueRule(String text, Optional<Pattern> regex) {
             return new ValueRule(text, Optional.empty());
         }
         try {
-            return new ValueRule(text, Optional.of(Pattern.compile(text.substring(1))));
-        } catch (PatternSyntaxException e) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is not a regular expression: " + e.getDescription() + " at " + e.getIndex(), e);
+            return new ValueRule(text, Optional.of(Regexes.compile(text.substring(1))));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' is not a regular expression: " + e.getMessage(), e);
         }
     }
 

@@ -225,4 +225,17 @@ class RouterTest {
                 .hasMessageStartingWith("line 2: routes")
                 .hasMessageContaining(advice);
     }
+
+    @Test
+    void a_regular_expression_matches_a_long_path_and_a_long_header() {
+        String text = "ab".repeat(20_000);
+        Router router = Routes.router("[{match: {path: '~/(a|b)*', headers: {X-Key: '~(a|b)*'}}, service: a}]");
+        assertThat(router.find(Routes.get("/" + text, "X-Key", text))).isNotNull();
+    }
+
+    @Test
+    void a_host_may_have_many_labels() {
+        String host = "a.".repeat(20_000) + "org";
+        assertThat(HostPattern.parse(host).takes(host)).isTrue();
+    }
 }

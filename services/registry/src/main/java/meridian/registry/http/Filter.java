@@ -9,24 +9,17 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.registry.catalog.RegistryException;
+import meridian.server.Regexes;
 
 /** Parses the parameter {@code filter}. A selector that passes through a list matches if any element does. */
 final class Filter {
     private static final int TOKENS_MAX = 256;
 
-    /** The length of a regular expression times its repetition counts, which bounds the size of its program. */
-    private static final int PATTERN_SIZE_MAX = 2000;
-
     private static final Pattern TOKEN =
             Pattern.compile("\\G\\s*+(\"(?:[^\"\\\\]++|\\\\.)*+\"|`[^`]*+`|==|!=|[()\\[\\]]|[\\w./-]++)");
-    private static final Pattern REPETITION = Pattern.compile("(\\d{1,4}),?}");
 
     /** Fields that a response may omit, or whose keys are the user's. */
     private static final Pattern OPTIONAL = Pattern.compile(".*(Meta|TaggedAddresses|Kind)");
-
-    /** RE2/J 1.8 never finishes folding the case of some characters, such as U+1C80. */
-    private static final Pattern FOLDS_UNICODE =
-            Pattern.compile("(?=.*\\(\\?[a-zA-Z]*i).*(\\P{ASCII}|\\\\[xpP]).*", Pattern.DOTALL);
 
     private final Deque<String> tokens = new ArrayDeque<>();
     private final Runnable step;
@@ -135,18 +128,11 @@ final class Filter {
 
     /** RE2 takes linear time, and has the syntax of Consul's patterns. */
     private static Predicate<JsonNode> matches(String regex) {
-        double size = REPETITION
-                .matcher(regex)
-                .results()
-                .mapToDouble(count -> Math.max(1, Integer.parseInt(count.group(1))))
-                .reduce(regex.length(), (a, b) -> a * b);
-        require(regex.length() <= Body.NAME_MAX && size <= PATTERN_SIZE_MAX, "the regular expression is too large");
-        require(!FOLDS_UNICODE.matcher(regex).matches(), "a case-insensitive regular expression must be ASCII");
         try {
-            com.google.re2j.Pattern pattern = com.google.re2j.Pattern.compile(regex);
+            com.google.re2j.Pattern pattern = Regexes.compile(regex);
             return json -> pattern.matcher(json.asText("")).find();
-        } catch (com.google.re2j.PatternSyntaxException e) {
-            throw invalid(e.getDescription());
+        } catch (IllegalArgumentException e) {
+            throw invalid(String.valueOf(e.getMessage()));
         }
     }
 
