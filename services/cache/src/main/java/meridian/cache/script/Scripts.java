@@ -173,7 +173,10 @@ final class Scripts {
         Limits.requireShortSource(source.length);
         try {
             return LuaC.instance.compile(new ByteArrayInputStream(source, from, source.length - from), name);
-        } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException e) {
+        } catch (LuaError e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            // LuaJ reports some errors this way, such as too many local variables.
             throw new LuaError(e);
         }
     }
