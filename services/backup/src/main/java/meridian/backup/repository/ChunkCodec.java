@@ -16,6 +16,9 @@ final class ChunkCodec {
     private static final int ID_BYTES = 16;
     private static final int LEVEL = 1;
 
+    /** Zstandard needs at least 4 bytes for a block of 128 KiB. */
+    private static final long RATIO_MAX = 32 << 10;
+
     private final Encryption encryption;
     private final Mac mac;
 
@@ -39,6 +42,9 @@ final class ChunkCodec {
 
     /** Empty if it is damaged. */
     Optional<byte[]> decode(ChunkRef chunk, byte[] stored) {
+        if (chunk.plainLength() > stored.length * RATIO_MAX) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(Zstd.decompress(encryption.decrypt(stored), chunk.plainLength()))
                     .filter(plaintext -> id(plaintext).equals(chunk.id()));

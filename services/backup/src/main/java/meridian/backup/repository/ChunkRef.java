@@ -27,4 +27,13 @@ record ChunkRef(Bytes id, long pack, int offset, int length, int plainLength) {
     static ChunkRef parse(String text) {
         return read(new ByteReader(Base64.getDecoder().decode(text)));
     }
+
+    static boolean isValid(String text) {
+        try {
+            parse(text);
+            return true;
+        } catch (IllegalArgumentException | ByteReader.Malformed _) {
+            return false;
+        }
+    }
 }

@@ -1,7 +1,10 @@
 package meridian.backup.repository;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * What a backup contains.
@@ -25,6 +28,21 @@ public record Manifest(
         public String title() {
             return kind + " " + name;
         }
+
+        private boolean isWellFormed() {
+            return hasNoNull(Stream.of(kind, name, summary, root)) && (root.isEmpty() || ChunkRef.isValid(root));
+        }
+    }
+
+    /** Whoever can write an unencrypted manifest can also give it a valid checksum. */
+    boolean isWellFormed() {
+        return hasNoNull(Stream.of(items, errors, packs))
+                && hasNoNull(Stream.of(items, errors, packs.values()).flatMap(Collection::stream))
+                && items.stream().allMatch(Item::isWellFormed);
+    }
+
+    private static boolean hasNoNull(Stream<?> values) {
+        return values.allMatch(Objects::nonNull);
     }
 
     public List<Item> stored() {

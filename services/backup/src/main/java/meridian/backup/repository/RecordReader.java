@@ -1,14 +1,18 @@
 package meridian.backup.repository;
 
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongConsumer;
 import meridian.base.ByteReader;
+import meridian.command.Failure;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a {@link RecordWriter} wrote, depth first. */
 final class RecordReader implements Iterator<byte[]> {
@@ -22,9 +26,9 @@ final class RecordReader implements Iterator<byte[]> {
     private final LongConsumer progress;
     private final Deque<ByteReader> path = new ArrayDeque<>();
     private final SequencedMap<Block, byte[]> blocks = new LinkedHashMap<>();
-    private boolean atRecord;
+    private byte @Nullable [] next;
 
-    private record Block(String file, int start) {}
+    private record Block(String file, long start) {}
 
     RecordReader(Repository repository, ChunkRef root, LongConsumer progress) {
         this.repository = repository;
@@ -35,16 +39,20 @@ final class RecordReader implements Iterator<byte[]> {
 
     @Override
     public boolean hasNext() {
-        while (!atRecord && !path.isEmpty()) {
-            ByteReader chunk = path.element();
-            switch (chunk.hasMore() ? chunk.u8() : -1) {
-                case RecordWriter.RECORD -> atRecord = true;
-                case RecordWriter.REFERENCE -> enter(ChunkRef.read(chunk));
-                case RecordWriter.IDENTITY -> chunk.bytes();
-                default -> path.pop();
+        try {
+            while (next == null && !path.isEmpty()) {
+                ByteReader chunk = path.element();
+                switch (chunk.hasMore() ? chunk.u8() : -1) {
+                    case RecordWriter.RECORD -> next = chunk.byteArray();
+                    case RecordWriter.REFERENCE -> enter(ChunkRef.read(chunk));
+                    case RecordWriter.IDENTITY -> chunk.bytes();
+                    default -> path.pop();
+                }
             }
+        } catch (ByteReader.Malformed _) {
+            throw new Failure("The backup is damaged: a chunk is malformed.");
         }
-        return atRecord;
+        return next != null;
     }
 
     @Override
@@ -52,31 +60,33 @@ final class RecordReader implements Iterator<byte[]> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        atRecord = false;
-        byte[] record = path.element().byteArray();
+        byte[] record = Objects.requireNonNull(next);
+        next = null;
         progress.accept(record.length);
         return record;
     }
 
     private void enter(ChunkRef chunk) {
         String file = Repository.file(Repository.PACKS, chunk.pack());
-        byte[] stored = new byte[chunk.length()];
-        for (int done = 0; done < stored.length; ) {
-            int within = (chunk.offset() + done) % BLOCK_BYTES;
-            byte[] block = read(new Block(file, chunk.offset() + done - within));
-            int count = Math.min(stored.length - done, block.length - within);
+        // The length is allocated only as far as the pack has that many bytes.
+        ByteArrayOutputStream stored = new ByteArrayOutputStream(Math.min(chunk.length(), BLOCK_BYTES));
+        while (stored.size() < chunk.length()) {
+            long position = (long) chunk.offset() + stored.size();
+            int within = (int) (position % BLOCK_BYTES);
+            byte[] block = read(new Block(file, position - within));
+            int count = Math.min(chunk.length() - stored.size(), block.length - within);
             if (count <= 0) {
                 throw repository.markDamaged(file);
             }
-            System.arraycopy(block, within, stored, done, count);
-            done += count;
+            stored.write(block, within, count);
         }
-        path.push(new ByteReader(codec.decode(chunk, stored).orElseThrow(() -> repository.markDamaged(file))));
+        path.push(new ByteReader(
+                codec.decode(chunk, stored.toByteArray()).orElseThrow(() -> repository.markDamaged(file))));
     }
 
     private byte[] read(Block block) {
         byte[] bytes = Optional.ofNullable(blocks.get(block))
-                .or(() -> repository.read(block.file, block.start, (long) block.start + BLOCK_BYTES))
+                .or(() -> repository.read(block.file, block.start, block.start + BLOCK_BYTES))
                 .orElseThrow(() -> Repository.damaged(block.file));
         blocks.putLast(block, bytes);
         if (blocks.size() > BLOCKS_CACHED) {

@@ -175,11 +175,19 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
 
     /** Empty if it is damaged. */
     public Optional<Manifest> findManifest(Backup backup) {
-        Optional<Manifest> manifest = readChecked(backup.file()).map(JSON.decode());
+        Optional<Manifest> manifest = readChecked(backup.file()).flatMap(Repository::parse);
         Refusal.unless(
                 manifest.stream().allMatch(found -> found.format() == Manifest.FORMAT),
                 backup.name() + " is from a newer version of Meridian.");
-        return manifest;
+        return manifest.filter(Manifest::isWellFormed);
+    }
+
+    private static Optional<Manifest> parse(byte[] json) {
+        try {
+            return Optional.ofNullable(JSON.decode().apply(json));
+        } catch (UncheckedIOException _) {
+            return Optional.empty();
+        }
     }
 
     void put(Backup backup, Manifest manifest) {
