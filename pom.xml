@@ -99,7 +99,7 @@
     <kafka.version>4.4.0</kafka.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <mariadb.version>3.5.6</mariadb.version>
+    <mariadb.version>3.5.11</mariadb.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <duckdb.platform>linux_amd64</duckdb.platform>
     <luaj.version>3.0.1</luaj.version>
@@ -114,7 +114,8 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <httpcore.version>5.3.6</httpcore.version>
+    <httpcore.version>5.4.4</httpcore.version>
+    <lz4.version>1.11.4</lz4.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <zookeeper.version>3.9.6</zookeeper.version>
     <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
@@ -490,6 +491,12 @@
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
+      </dependency>
+      <!-- Flink and the workers' Kafka client ask for versions with known vulnerabilities. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <!-- For its HPACK, the header compression of HTTP/2. -->
       <dependency>
