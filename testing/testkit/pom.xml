@@ -20,5 +20,16 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-raft</artifactId>
     </dependency>
+    <!-- Only for fuzz targets, whose modules have both in their tests. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -123,7 +123,7 @@ class BrokenBytesTest {
         return error;
     }
 
-    private static final class Raw implements MethodDescriptor.Marshaller<byte[]> {
+    static final class Raw implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] bytes) {
             return new ByteArrayInputStream(bytes);

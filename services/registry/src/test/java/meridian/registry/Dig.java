@@ -19,11 +19,7 @@ import org.xbill.DNS.Type;
 /** A DNS client of a node. It does not retry a truncated response. */
 record Dig(SimpleResolver resolver) {
     Dig(TestCluster cluster, int node) {
-        this(new SimpleResolver(new InetSocketAddress(
-                InetAddress.getLoopbackAddress(),
-                Remote.reported(List.of(cluster.node(node).use(NodeReport.class).status()), "registry", "dns-listen")
-                        .getFirst()
-                        .port())));
+        this(new SimpleResolver(new InetSocketAddress(InetAddress.getLoopbackAddress(), port(cluster, node))));
         resolver.setIgnoreTruncation(true);
         resolver.setTimeout(Duration.ofSeconds(30));
     }
@@ -45,5 +41,11 @@ record Dig(SimpleResolver resolver) {
         return ask(name, type).getSection(Section.ANSWER).stream()
                 .map(Record::rdataToString)
                 .toList();
+    }
+
+    static int port(TestCluster cluster, int node) {
+        return Remote.reported(List.of(cluster.node(node).use(NodeReport.class).status()), "registry", "dns-listen")
+                .getFirst()
+                .port();
     }
 }

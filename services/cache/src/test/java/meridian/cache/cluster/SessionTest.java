@@ -2,12 +2,10 @@ package meridian.cache.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.access.Caller;
@@ -33,7 +31,7 @@ class SessionTest {
     private final List<Future<?>> timers = new ArrayList<>();
 
     private Session request(String command) {
-        Session session = new Session(cache, new Stopped(), around, Caller.ANONYMOUS);
+        Session session = new Session(cache, new StoppedLine(timers), around, Caller.ANONYMOUS);
         session.receive(Unpooled.copiedBuffer(command + "\r\n", StandardCharsets.US_ASCII));
         session.run();
         return session;
@@ -59,46 +57,9 @@ class SessionTest {
             // Each is smaller than the earlier ones, so it is never the largest.
             long bytes = limit / 10 - i;
             allocated.addAndGet(bytes);
-            memory.open(() -> allocated.addAndGet(-bytes), new Stopped()).update(bytes);
+            memory.open(() -> allocated.addAndGet(-bytes), new StoppedLine(timers))
+                    .update(bytes);
         }
         assertThat(allocated).hasValueLessThan(2 * limit);
-    }
-
-    /** No time passes for it. */
-    private final class Stopped implements Session.Line {
-        @Override
-        public void send(ByteBuf replies) {
-            replies.release();
-        }
-
-        @Override
-        public boolean isReady() {
-            return true;
-        }
-
-        @Override
-        public void listen(boolean on) {}
-
-        @Override
-        public void close() {}
-
-        @Override
-        public String address() {
-            return "127.0.0.1:1";
-        }
-
-        @Override
-        public boolean isLocal() {
-            return true;
-        }
-
-        @Override
-        public Future<?> later(long millis, Runnable task) {
-            Future<?> timer = new CompletableFuture<>();
-            if (millis > 0) {
-                timers.add(timer);
-            }
-            return timer;
-        }
     }
 }

@@ -186,6 +186,11 @@ final class Clients extends NIOServerCnxnFactory {
         closeAll(ServerCnxn.DisconnectReason.SERVER_SHUTDOWN);
     }
 
+    /** Closes the ports for good. ZooKeeper calls {@link #shutdown} for connections only. */
+    void close() {
+        sockets.close();
+    }
+
     @Override
     public InetSocketAddress getLocalAddress() {
         return InetSocketAddress.createUnresolved(Address.parse(launch.listen()).host(), getLocalPort());

@@ -1,0 +1,62 @@
+package meridian.cli.application;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.cluster.Site;
+import meridian.command.Failure;
+import meridian.component.application.ResourceType;
+import meridian.edge.GatewayConfig;
+import meridian.main.Components;
+import meridian.node.NodeConfig;
+import meridian.pipeline.PipelineFile;
+import meridian.server.config.ConfigFile;
+import meridian.testkit.fuzz.FuzzTarget;
+
+/** An input is a YAML file. Its first character says which: of a node, a gateway, a pipeline or an application. */
+class YamlFuzzTest extends FuzzTarget {
+    private static final List<ResourceType<?>> TYPES = ApplicationCommand.typesOf(Components.ALL);
+    private static final List<Site> SITES = List.of(new Site(new NodeId("n1"), "eu", "a"));
+
+    @Override
+    protected void accept(byte[] input) {
+        String text = new String(input, UTF_8);
+        try {
+            switch (text.isEmpty() ? ' ' : text.charAt(0)) {
+                case 'n' -> NodeConfig.read(text.substring(1), Path.of(""), Components.ALL);
+                case 'g' -> ConfigFile.read(text.substring(1), Path.of(""), GatewayConfig::read);
+                case 'p' -> PipelineFile.parse(text.substring(1));
+                case 'a' -> readApplication(text.substring(1));
+                default -> {}
+            }
+        } catch (IllegalArgumentException | Failure _) {
+            // The file is refused with its problems.
+        }
+    }
+
+    /** A service takes three bytes of a gateway's file, and reading its defaults allocates 20 KB. */
+    @Override
+    protected Allowance allowance(String input) {
+        return input.contains("services") ? new Allowance(512 << 20, Duration.ofSeconds(5)) : Allowance.USUAL;
+    }
+
+    /** The steps of {@link ApplyPlan} that need no cluster. */
+    private static void readApplication(String yaml) {
+        ApplicationFile file = new ApplicationFile(yaml, TYPES, SITES, false);
+        Stream.concat(TYPES.stream(), Stream.of(new RoleResource(Components.ALL, List.of())))
+                .forEach(type -> file.declarations(type.section()).forEach(each -> {
+                    type.nameProblem(each.name());
+                    file.problems()
+                            .attempt(
+                                    ApplicationFile.path(type.section(), each.name()),
+                                    each.yaml(),
+                                    () -> type.parse(each));
+                    type.ports(each);
+                }));
+        file.problems().throwIfAny();
+    }
+}
