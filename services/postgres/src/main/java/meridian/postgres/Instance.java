@@ -244,8 +244,7 @@ final class Instance implements AutoCloseable {
             stop(Duration.ZERO);
             throw new PostgresException("PostgreSQL did not respond to a new connection, and was killed");
         }
-        if (current.primary == null
-                && (restartRequested.getAndSet(false) || current.server.has(Server.Event.NEEDS_HIGHER_PARAMETERS))) {
+        if (current.primary == null && restartRequested.getAndSet(false)) {
             stop(SHUTDOWN_TIMEOUT);
         } else if (current.primary == null) {
             admission.serveStandby(
@@ -260,9 +259,7 @@ final class Instance implements AutoCloseable {
                 && !database.topology().recorded().voters().contains(self());
         return database.topology().elected()
                 && !database.topology().isPrimaryOn(site.node().name())
-                && (foreign
-                        || crashes == CRASHES_BEFORE_CLONE
-                        || (run != null && run.server.has(Server.Event.LACKS_WAL)));
+                && (foreign || crashes == CRASHES_BEFORE_CLONE || (run != null && run.standby.lacksWal()));
     }
 
     private Replica self() {
@@ -414,7 +411,12 @@ final class Instance implements AutoCloseable {
     private void follow() {
         Optional.ofNullable(run).ifPresent(current -> current.fenced = Optional.empty());
         connectUpstream();
-        Report report = started(Standby.following(database, self())).standby.follow(database, self());
+        Standby standby = started(Standby.following(database, self())).standby;
+        if (standby.needsRestart()) {
+            stop(SHUTDOWN_TIMEOUT);
+            return;
+        }
+        Report report = standby.follow(database, self());
         if (report.role() == Report.Role.STANDBY) {
             checkServer();
             publishServing(report, "standby");

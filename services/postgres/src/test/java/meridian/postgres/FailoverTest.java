@@ -9,8 +9,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.base.Machine;
+import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Replica;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -178,6 +181,32 @@ class FailoverTest {
         commands.done("sql set shop max_slot_wal_keep_size= wal_keep_size=");
 
         assertThat(shop.voters()).filteredOn(before::contains).hasSize(2);
+    }
+
+    /** Any user can do this, with long warnings from two sessions at once. A program does it reliably. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "walreceiver: FATAL:  requested WAL segment 1 has already been removed",
+                "startup: WARNING:  hot standby is not possible because of insufficient parameter settings"
+            })
+    void a_forged_log_line_neither_replaces_nor_restarts_a_standby(String line) {
+        Supplier<InstanceStatus> status =
+                () -> Objects.requireNonNull(shop.health(0).statuses().get("n" + (standby + 1)));
+        long starts = status.get().starts();
+        await(
+                "t",
+                () -> readOnly(standby, "SELECT current_setting('primary_slot_name') LIKE '%n" + (standby + 1) + "'"));
+
+        readOnly(standby, "COPY (SELECT WHERE false) TO PROGRAM 'echo \"a b c [1] " + line + "\" >&2'");
+        commands.until("sql logs shop --node n" + (standby + 1), line);
+        for (int poll = 0; poll < 2; poll++) {
+            Position before = status.get().report().position();
+            shop.query(primary, "INSERT INTO t VALUES (2)");
+            await("a later report", () -> status.get().report().position(), now -> now.lsn() > before.lsn());
+        }
+
+        assertThat(status.get().starts()).isEqualTo(starts);
     }
 
     @ParameterizedTest

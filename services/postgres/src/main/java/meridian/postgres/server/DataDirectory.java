@@ -196,18 +196,8 @@ public final class DataDirectory implements AutoCloseable {
      */
     Map<String, String> prepare(Map<String, String> parameters) {
         timelines.deleteTrailingPlaceholders();
-        Map<String, String> control = shell.run("exec pg_controldata")
-                .lines()
-                .map(line -> line.split("( setting)?: +", 2))
-                .filter(words -> words.length == 2)
-                .collect(Collectors.toMap(words -> words[0], words -> words[1]));
-        Map<String, String> higher = new TreeMap<>();
-        Parameters.TRACKED.forEach((label, name) -> {
-            String value = control.getOrDefault(label, "0");
-            if (Integer.parseInt(value) > Integer.parseInt(parameters.getOrDefault(name, "0"))) {
-                higher.put(name, value);
-            }
-        });
+        Map<String, String> control = control();
+        Map<String, String> higher = higher(control, parameters);
         String state = control.getOrDefault("Database cluster state", "");
         // Only a timeline's own primary may append to it.
         boolean wasPrimary = !has("standby.signal")
@@ -219,6 +209,27 @@ public final class DataDirectory implements AutoCloseable {
             higher.clear();
         }
         shell.run(": >$PGDATA/standby.signal; sync $PGDATA");
+        return higher;
+    }
+
+    /** The contents of the control file, by label. */
+    Map<String, String> control() {
+        return shell.run("exec pg_controldata")
+                .lines()
+                .map(line -> line.split("( setting)?: +", 2))
+                .filter(words -> words.length == 2)
+                .collect(Collectors.toMap(words -> words[0], words -> words[1]));
+    }
+
+    /** The values in the control file that exceed these parameters. */
+    static Map<String, String> higher(Map<String, String> control, Map<String, String> parameters) {
+        Map<String, String> higher = new TreeMap<>();
+        Parameters.TRACKED.forEach((label, name) -> {
+            String value = control.getOrDefault(label, "0");
+            if (Integer.parseInt(value) > Integer.parseInt(parameters.getOrDefault(name, "0"))) {
+                higher.put(name, value);
+            }
+        });
         return higher;
     }
 

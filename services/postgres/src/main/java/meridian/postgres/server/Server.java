@@ -35,20 +35,21 @@ public final class Server implements Supervisor.Program {
     private final SqlSession sql;
 
     private final Set<Event> events = ConcurrentHashMap.newKeySet();
+    private final Set<Event> hints = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Process> process = new CompletableFuture<>();
     private final CompletableFuture<String> exit = new CompletableFuture<>();
     private final Supervisor supervisor;
     private final Ticker ticker;
     private long probedNanos;
+    private final Map<String, String> initial;
     private Map<String, String> applied;
     private volatile String fatal = "";
 
-    /** What a server reports only in its log. */
+    /** What a server reports in its log. Once it accepts connections its users can forge any line, so a later one is only a hint. */
     public enum Event {
         ACCEPTS_CONNECTIONS("postmaster: LOG: +database system is ready to accept"),
         REPLAYED_LOCAL_WAL("startup: LOG: +waiting for WAL to become available"),
-        LACKS_WAL("walreceiver: FATAL: .* has already been removed"),
-        NEEDS_HIGHER_PARAMETERS("startup: WARNING: .* insufficient parameter settings");
+        LACKS_WAL("walreceiver: FATAL: .* has already been removed");
 
         private final Pattern line;
 
@@ -66,6 +67,7 @@ public final class Server implements Supervisor.Program {
 
         this.applied = new TreeMap<>(parameters);
         applied.putAll(data.prepare(parameters));
+        this.initial = Map.copyOf(applied);
         data.configure(applied);
         this.supervisor = Supervisor.start(
                 new Supervisor.Settings("postgres", Long.MAX_VALUE, Duration.ofMinutes(1)), this, machine);
@@ -100,7 +102,7 @@ public final class Server implements Supervisor.Program {
     public boolean log(String line) {
         Stream.of(Event.values())
                 .filter(event -> event.line.matcher(line).find())
-                .forEach(events::add);
+                .forEach((has(Event.ACCEPTS_CONNECTIONS) ? hints : events)::add);
         FATAL.matcher(line).results().forEach(found -> fatal = found.group(1));
         if (!ROUTINE.matcher(line).find()) {
             log.write(line);
@@ -121,8 +123,19 @@ public final class Server implements Supervisor.Program {
         return Optional.of(exit.getNow("")).filter(error -> !error.isEmpty());
     }
 
-    public boolean has(Event event) {
+    /** Whether it was logged before any user could connect. */
+    boolean has(Event event) {
         return events.contains(event);
+    }
+
+    /** Whether it was logged later, and since the last call. The caller has to verify it. */
+    boolean takeHint(Event event) {
+        return hints.remove(event);
+    }
+
+    /** Whether the WAL has announced a higher value of a parameter than the server was started with. */
+    boolean needsHigherParameters() {
+        return !DataDirectory.higher(data.control(), initial).isEmpty();
     }
 
     /** Open connections go on working while the postmaster hangs, so this opens a new one now and then. A refusal is a response. */

@@ -21,6 +21,13 @@ public final class Standby {
             count(*) FILTER (WHERE backend_type = 'walreceiver') = 0
             AND count(*) FILTER (WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval') = 1 FROM pg_stat_activity""";
 
+    /** Short, because a failover may be waiting for this replica. */
+    private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(1);
+
+    /** The position at which the oldest segment begins. Segments have the default size. */
+    private static final String OLDEST_WAL = """
+            SELECT min(substr(name, 9, 8) || '/' || substr(name, 23, 2)) || '000000' FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'""";
+
     private final Server server;
     private final Ticker ticker;
 
@@ -29,6 +36,7 @@ public final class Standby {
 
     private volatile @Nullable Sample replayed;
     private long cleanedEpoch;
+    private boolean lacksWal;
 
     private record Sample(long lsn, long nanos) {}
 
@@ -76,6 +84,30 @@ public final class Standby {
             List<String> system = replication.rows("IDENTIFY_SYSTEM").getFirst();
             return Optional.of(new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2))));
         }
+    }
+
+    /** Whether the primary has removed WAL that this server needs. */
+    public boolean lacksWal() {
+        lacksWal = lacksWal
+                || server.has(Server.Event.LACKS_WAL)
+                || (server.takeHint(Server.Event.LACKS_WAL) && waitsForRemovedWal());
+        return lacksWal;
+    }
+
+    private boolean waitsForRemovedWal() {
+        try (SqlSession primary = new SqlSession(server.data().upstreamSocket(), "postgres", false, UPSTREAM_TIMEOUT)) {
+            return server.sql().holds(IDLE)
+                    && server.sql()
+                            .holds("pg_last_wal_replay_lsn() < " + SqlSession.literal(primary.value(OLDEST_WAL)));
+        } catch (PostgresException _) {
+            // The server logs the line again at its next attempt.
+            return false;
+        }
+    }
+
+    /** PostgreSQL pauses the replay when the primary has raised a parameter above the standby's value. */
+    public boolean needsRestart() {
+        return isConsistent() && server.sql().holds("pg_is_wal_replay_paused()") && server.needsHigherParameters();
     }
 
     public boolean isConsistent() {
