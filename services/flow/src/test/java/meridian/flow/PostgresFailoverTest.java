@@ -46,7 +46,7 @@ class PostgresFailoverTest {
     /** Returns whether there is a row. */
     private boolean execute(int port, String database, String sql) {
         try (Connection connection = DriverManager.getConnection(
-                        "jdbc:postgresql://127.0.0.1:" + port + "/" + database, "root", "");
+                        "jdbc:postgresql://127.0.0.1:" + port + "/" + database, "meridian", "");
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.execute(sql) ? statement.getResultSet() : null) {
             return rows != null && rows.next();
@@ -66,7 +66,7 @@ class PostgresFailoverTest {
                 .findFirst();
         Assumptions.assumeTrue(major.isPresent(), "this version of PostgreSQL is not installed");
         flow.commands.done("sql create " + name + " --major " + major.orElseThrow());
-        flow.commands.done("flow connection set " + name + " postgres://root@127.0.0.1:" + port(0) + "/" + name);
+        flow.commands.done("flow connection set " + name + " postgres://meridian@127.0.0.1:" + port(0) + "/" + name);
         flow.topics(name);
         execute(port(0), name, "CREATE TABLE t (n int PRIMARY KEY); INSERT INTO t VALUES (1)");
         flow.run("""

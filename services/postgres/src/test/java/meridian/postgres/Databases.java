@@ -32,10 +32,14 @@ final class Databases implements AutoCloseable {
         query(0, "CREATE TABLE t (n int)");
     }
 
+    /** @param database may be followed by the driver's options, as in a URL */
     static Connection connect(int port, String database, String user, String password) {
         try {
             return DriverManager.getConnection(
-                    "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?socketTimeout=30", user, password);
+                    "jdbc:postgresql://127.0.0.1:" + port + "/" + database + (database.contains("?") ? "&" : "?")
+                            + "socketTimeout=30",
+                    user,
+                    password);
         } catch (SQLException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** With access control. The user anna has the rights that a test grants. */
 @Tag("process")
@@ -76,6 +77,90 @@ class OneNodeTest {
                 .filteredOn(sql -> !allowed.contains(sql))
                 .allSatisfy(sql ->
                         assertThatThrownBy(() -> as("anna", sql)).hasMessageFindingMatch("permission denied|must be"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "write", "readwrite", "admin"})
+    void no_grant_reaches_a_system_catalog(String action) {
+        grant(action);
+        as("root", "CREATE OR REPLACE VIEW sizes AS SELECT relname, reltuples FROM pg_class");
+
+        assertThat(List.of(
+                        "UPDATE pg_group SET groname = 'other' WHERE false",
+                        "DELETE FROM pg_stat_database_conflicts WHERE false",
+                        "DELETE FROM sizes WHERE false",
+                        "SELECT rolpassword FROM pg_authid",
+                        "SELECT umoptions FROM pg_user_mapping",
+                        "SELECT pg_create_logical_replication_slot('s', '/tmp/library')"))
+                .allSatisfy(sql -> assertThatThrownBy(() -> as("anna", sql)).hasMessageContaining("permission denied"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"root", "anna"})
+    void grants_cover_the_tables_that_are_created_later(String creator) {
+        grant("admin");
+        as(creator, """
+                CREATE SCHEMA of_%s; SET search_path = of_%1$s;
+                CREATE TABLE a (id serial); ALTER TABLE a ADD other serial; CREATE TABLE b AS SELECT 1 n; CREATE VIEW c AS TABLE a""".formatted(creator));
+        grant("readwrite");
+
+        as("anna", "SET search_path = of_" + creator + "; INSERT INTO a DEFAULT VALUES; DELETE FROM b");
+
+        assertThat(as("anna", "SELECT id FROM of_" + creator + ".c")).isEqualTo("1");
+    }
+
+    @Test
+    void the_node_runs_no_function_of_an_admin() {
+        grant("admin");
+        as("anna", """
+                CREATE SCHEMA trap; ALTER DATABASE shop SET search_path = public, trap, pg_catalog;
+                CREATE FUNCTION trap.pg_database_size(name) RETURNS bigint LANGUAGE sql AS 'SELECT -7'""");
+
+        assertThat(commands.done("sql show shop --output json --user anna"))
+                .contains("public.t")
+                .doesNotContain(": -7");
+    }
+
+    private Connection replicating(String user) {
+        return Databases.connect(
+                shop.port(0),
+                "shop?replication=database&preferQueryMode=simple&assumeMinServerVersion=15",
+                user,
+                "secret");
+    }
+
+    @Test
+    void an_admin_can_capture_changes() throws SQLException {
+        grant("admin");
+
+        try (Connection anna = replicating("anna")) {
+            assertThat(Databases.query(anna, "CREATE_REPLICATION_SLOT \"feed\" TEMPORARY LOGICAL pgoutput"))
+                    .isEqualTo("feed");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "CREATE_REPLICATION_SLOT s LOGICAL \"/tmp/library\"",
+                "CREATE_REPLICATION_SLOT s LOGICAL \"pgoutput /../library\"",
+                "CREATE_REPLICATION_SLOT s PHYSICAL",
+                "START_REPLICATION 0/0",
+                " BASE_BACKUP"
+            })
+    void replication_gives_an_admin_no_library_and_no_file(String command) throws SQLException {
+        grant("admin");
+
+        try (Connection anna = replicating("anna")) {
+            assertThatThrownBy(() -> Databases.query(anna, command)).hasMessageContaining("only logical replication");
+        }
+    }
+
+    @Test
+    void a_pipeline_cannot_connect_as_a_superuser() {
+        assertThatThrownBy(() -> Databases.query(
+                        shop.port(0), "shop?ApplicationName=meridian-flow&assumeMinServerVersion=15", "root", ""))
+                .hasMessageContaining("must not connect as a superuser");
     }
 
     @Test

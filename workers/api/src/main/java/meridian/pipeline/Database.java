@@ -24,7 +24,10 @@ public record Database(Connection connection, java.sql.Connection jdbc) implemen
             "prepareThreshold",
             "0",
             "ApplicationName",
-            "meridian-flow");
+            "meridian-flow",
+            // The name is then in the startup message, where Meridian's own port looks for it.
+            "assumeMinServerVersion",
+            "9.4");
     private static final Map<String, String> MYSQL = Map.of(
             "connectTimeout",
             "10000",

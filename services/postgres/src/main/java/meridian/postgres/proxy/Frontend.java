@@ -140,7 +140,10 @@ public final class Frontend implements AutoCloseable {
         if (hello.purpose() == Backends.Purpose.READ_ONLY) {
             parameters.put("default_transaction_read_only", "on");
         }
-        return new Handshake.Relay(connected.getValue(), Bytes.wrap(Messages.startup(hello.version(), parameters)));
+        return new Handshake.Relay(
+                connected.getValue(),
+                Bytes.wrap(Messages.startup(hello.version(), parameters)),
+                parameters.containsKey("replication") && login.rights() != Login.Rights.SUPERUSER);
     }
 
     private final class Attempts {
@@ -210,7 +213,8 @@ public final class Frontend implements AutoCloseable {
         Backends.Request request = new Backends.Request(route.request.database(), 0, Backends.Purpose.CANCEL, null);
         return new Handshake.Relay(
                 backends.connect(client, route.host, request),
-                Bytes.wrap(Messages.untyped(Handshake.CANCEL_REQUEST, key)));
+                Bytes.wrap(Messages.untyped(Handshake.CANCEL_REQUEST, key)),
+                false);
     }
 
     private Optional<Route> lookUp(String key) {

@@ -66,8 +66,11 @@ final class Handshake extends ByteToMessageDecoder {
         }
     }
 
-    /** @param first the message that the server gets in place of those that were read here */
-    record Relay(ChannelHandler handler, Bytes first) {}
+    /**
+     * @param first the message that the server gets in place of those that were read here
+     * @param filtered whether the later messages pass a {@link ReplicationFilter}
+     */
+    record Relay(ChannelHandler handler, Bytes first, boolean filtered) {}
 
     Handshake(Frontend frontend, Frontend.Port port, Listener.Client client) {
         this.frontend = frontend;
@@ -176,6 +179,9 @@ final class Handshake extends ByteToMessageDecoder {
                                 pipeline.context(this)
                                         .fireChannelRead(Unpooled.wrappedBuffer(relay.first.array()))
                                         .fireChannelReadComplete();
+                                if (relay.filtered) {
+                                    pipeline.addAfter(pipeline.context(this).name(), null, new ReplicationFilter());
+                                }
                                 pipeline.remove(this);
                             }
                         },

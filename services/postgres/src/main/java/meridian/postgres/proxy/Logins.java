@@ -13,6 +13,9 @@ import meridian.server.PortConfig;
 record Logins(NodeContext node, PortConfig port) {
     private static final int TIMEOUT_SECONDS = 8;
 
+    /** The application name of the workers of pipelines and queries. They read views and fire triggers, which a database's admin defines. */
+    private static final String WORKER = "meridian-flow";
+
     /** A port without TLS is on loopback, or the operator has allowed it. */
     private Caller withoutPassword(Handshake.Hello hello) {
         boolean open = !node.access().state().enabled();
@@ -79,6 +82,10 @@ record Logins(NodeContext node, PortConfig port) {
         }
         SqlState.INVALID_AUTHORIZATION.unless(
                 login.hasValidName(), "this user's name is too long for a PostgreSQL role, or reserved");
+        SqlState.INVALID_AUTHORIZATION.unless(
+                login.rights() != Login.Rights.SUPERUSER
+                        || !WORKER.equals(hello.parameters().get("application_name")),
+                "pipelines and queries must not connect as a superuser: give the connection a user with a grant on the database");
         return login;
     }
 

@@ -14,16 +14,54 @@ public final class Roles {
     private static final String OWNER = "meridian_owner";
     private static final String DELETED = "meridian_deleted_";
     private static final String COMMENT = "Meridian user: ";
-    private static final String READERS = "pg_read_all_data";
-    private static final String WRITERS = "pg_write_all_data";
 
-    /** For each database of a new server. By default every role can store data in large objects and in the WAL. */
-    static final String RESTRICT_FUNCTIONS = """
+    /** Not {@code pg_read_all_data} and {@code pg_write_all_data}, which also cover the system catalogs or their views. */
+    private static final String READERS = "meridian_reader";
+
+    private static final String WRITERS = "meridian_writer";
+
+    /**
+     * By default every role can store data in large objects and in the WAL. A role with REPLICATION can name any library as the plugin of
+     * a slot; the node checks that name in the replication protocol, but cannot check it in SQL.
+     */
+    private static final String RESTRICT_FUNCTIONS = """
             DO $$ DECLARE f regprocedure; BEGIN
               FOR f IN SELECT oid FROM pg_proc WHERE proname IN ('lo_creat', 'lo_create', 'lo_from_bytea', 'pg_logical_emit_message') LOOP
-                EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC; GRANT ALL ON FUNCTION %1$s TO pg_write_all_data', f);
+                EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC; GRANT ALL ON FUNCTION %1$s TO meridian_writer', f);
+              END LOOP;
+              FOR f IN SELECT oid FROM pg_proc WHERE proname ~ '^pg_(create|copy)_.*_replication_slot$' LOOP
+                EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC', f);
               END LOOP;
             END $$""";
+
+    /**
+     * Gives the readers and writers access to each new schema and relation. Default privileges cannot do this, since they do not tell
+     * tables from views: a write to a superuser's view has that superuser's rights, also on a catalog. The tables of an extension may
+     * configure code that runs as a superuser. As a member of an extension, the trigger is left out of dumps.
+     */
+    private static final String GRANT_NEW_OBJECTS = """
+            CREATE FUNCTION pg_catalog.meridian_grant() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+            DECLARE created record; BEGIN
+              FOR created IN SELECT object_type, object_identity, in_extension, relkind, rolsuper FROM pg_event_trigger_ddl_commands()
+                  LEFT JOIN pg_class c ON classid = 'pg_class'::regclass AND c.oid = objid LEFT JOIN pg_roles r ON r.oid = relowner
+                  WHERE command_tag ~ '^(CREATE|SELECT)' AND schema_name IS DISTINCT FROM 'pg_temp' LOOP
+                IF created.object_type = 'schema' THEN
+                  EXECUTE format('GRANT USAGE ON SCHEMA %s TO meridian_reader, meridian_writer', created.object_identity);
+                ELSIF created.relkind IN ('r', 'p', 'S', 'v', 'm', 'f') THEN
+                  EXECUTE format('GRANT SELECT ON %s TO meridian_reader', created.object_identity);
+                  IF NOT created.in_extension AND (created.relkind IN ('r', 'p', 'S') OR NOT created.rolsuper) THEN
+                    EXECUTE format('GRANT %s ON %s TO meridian_writer',
+                        CASE created.relkind WHEN 'S' THEN 'USAGE, UPDATE' ELSE 'INSERT, UPDATE, DELETE' END, created.object_identity);
+                  END IF;
+                END IF;
+              END LOOP;
+            END $$;
+            CREATE EVENT TRIGGER meridian_grant ON ddl_command_end
+              WHEN TAG IN ('CREATE SCHEMA', 'CREATE TABLE', 'CREATE TABLE AS', 'SELECT INTO', 'ALTER TABLE', 'CREATE SEQUENCE', 'CREATE VIEW',
+                'CREATE MATERIALIZED VIEW', 'CREATE FOREIGN TABLE', 'IMPORT FOREIGN SCHEMA')
+              EXECUTE FUNCTION pg_catalog.meridian_grant();
+            ALTER EVENT TRIGGER meridian_grant ENABLE ALWAYS;
+            ALTER EXTENSION plpgsql ADD EVENT TRIGGER meridian_grant""";
 
     /** They override what users set. The node's own commits must not wait for the standbys that it has yet to set up. */
     private static final List<String> AGENT_SETTINGS = List.of(
@@ -55,8 +93,11 @@ public final class Roles {
                                         Stream.of("transaction_timeout = 0").filter(_ -> major >= 17))
                                 .map(setting -> "ALTER ROLE " + AGENT + " SET " + setting),
                         Stream.of(
+                                "CREATE ROLE " + READERS,
+                                "CREATE ROLE " + WRITERS,
                                 RESTRICT_FUNCTIONS,
-                                "CREATE ROLE " + OWNER + " IN ROLE " + READERS + ", " + WRITERS
+                                GRANT_NEW_OBJECTS,
+                                "CREATE ROLE " + OWNER + " REPLICATION IN ROLE " + READERS + ", " + WRITERS
                                         + ", pg_signal_backend, pg_read_all_stats",
                                 "CREATE DATABASE " + name + " OWNER " + OWNER + " TEMPLATE postgres STRATEGY file_copy",
                                 "REVOKE TEMPORARY ON DATABASE postgres, " + name + " FROM PUBLIC",
@@ -82,13 +123,10 @@ public final class Roles {
                 .filter(each -> each.getValue().startsWith(COMMENT))
                 .forEach(each -> wanted.put(each.getKey(), Login.Rights.NONE));
         logins.forEach(login -> wanted.put(login.role(), login.rights()));
-        // Without this parameter, REPLICATION lets a role load any library into the server.
-        boolean replication = sql.holds("current_setting('output_plugin_libraries', true) IS NOT NULL");
         wanted.forEach((role, rights) -> {
             if (!(COMMENT + rights).equals(comments.get(role))) {
                 String name = SqlSession.identifier(role);
-                sql.rows((comments.containsKey(role) ? "" : "CREATE ROLE " + name + ";")
-                        + grant(name, rights, replication));
+                sql.rows((comments.containsKey(role) ? "" : "CREATE ROLE " + name + ";") + grant(name, rights));
             }
             if (rights == Login.Rights.NONE
                     && access.user(role).isEmpty()
@@ -100,7 +138,7 @@ public final class Roles {
         });
     }
 
-    private static String grant(String role, Login.Rights rights, boolean replication) {
+    private static String grant(String role, Login.Rights rights) {
         String alter = "ALTER ROLE " + role;
         String granted =
                 switch (rights) {
@@ -110,10 +148,8 @@ public final class Roles {
                     case READ_WRITE -> "GRANT " + READERS + ", " + WRITERS + " TO " + role;
                     // All admins create their objects as the owner, so that each can alter them.
                     case ADMIN ->
-                        "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER
-                                + (replication
-                                        ? ";" + alter + " REPLICATION; ALTER ROLE " + OWNER + " REPLICATION"
-                                        : "");
+                        "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER + ";" + alter
+                                + " REPLICATION";
                     case SUPERUSER -> alter + " SUPERUSER";
                 };
         return String.join(
