@@ -65,9 +65,9 @@ class EncryptionAtRestTest {
     }
 
     /** Restores into an encrypted cluster, which must serve the marker and have it in no file. */
-    private void restoreAndCheck(Path safe, Path home) throws IOException {
+    private void restoreAndCheck(Path safe, Path home, String options) throws IOException {
         ClusterCommands commands = new ClusterCommands(home, Components.ALL);
-        commands.done("backup restore " + safe + " --config " + settings(home) + " --nodes 1 --base-port "
+        commands.done("backup restore " + safe + options + " --config " + settings(home) + " --nodes 1 --base-port "
                 + FreePorts.take(ClusterPlan.PORT_SPAN));
         assertThat(hasMarker(home)).isFalse();
         try (TestCluster _ = TestCluster.open(home, Components.ALL)) {
@@ -112,7 +112,15 @@ class EncryptionAtRestTest {
             assertThat(cluster.filesContaining(MARKER)).isEmpty();
             assertThat(hasMarker(safe)).isFalse();
         }
-        restoreAndCheck(safe, home);
+
+        // The first format has no encryption, and anyone who can write the storage can add one.
+        Path planted = safe.resolve("29990101T000000.000Z-n1");
+        disk.replace(planted.resolve("SHA256SUMS"), new byte[0]);
+        assertThat(new ClusterCommands(home, Components.ALL)
+                        .fails("backup restore " + safe + " --config " + settings(home)))
+                .contains("is not encrypted");
+        disk.delete(planted);
+        restoreAndCheck(safe, home, "");
     }
 
     @Test
@@ -128,7 +136,7 @@ class EncryptionAtRestTest {
         }
         new ClusterCommands(home, Components.ALL).done("encryption init --config " + settings(home));
 
-        restoreAndCheck(safe, home);
+        restoreAndCheck(safe, home, " --encrypt");
     }
 
     @Test

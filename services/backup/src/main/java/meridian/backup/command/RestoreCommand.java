@@ -48,6 +48,12 @@ final class RestoreCommand extends LocationCommand {
             description = "Allows restoring an encrypted backup into a cluster without encryption.")
     private boolean decrypt;
 
+    @Option(
+            names = "--encrypt",
+            description =
+                    "Allows restoring a backup without encryption into an encrypted cluster. Nothing shows who wrote it.")
+    private boolean encrypt;
+
     @Mixin
     private final RestoreTarget target;
 
@@ -70,6 +76,10 @@ final class RestoreCommand extends LocationCommand {
             disk.hide(scratch);
             Map<String, byte[]> files = Map.of();
             if (backup.kind() == Backup.Kind.FORMAT_1) {
+                Refusal.unless(
+                        encrypt || (!selection.keys().isSet() && target.keys().isEmpty()),
+                        backup.name()
+                                + " is not encrypted, so the key cannot show who wrote it. If you expect that, restore with --encrypt.");
                 screen.remark(
                         "It is from an earlier version: it has spaces, users and roles, but no topics, objects, databases or znodes.");
                 new Format1(locked, disk).fetch(backup, scratch);
@@ -92,10 +102,12 @@ final class RestoreCommand extends LocationCommand {
     private Map<String, byte[]> unpack(Repository locked, Backup backup, Path scratch) {
         Optional<EncryptionConfig> configured = target.keys()
                 .map(keys -> new EncryptionConfig(new MasterKeys(keys.file(), keys.command()), keys.keyring()));
-        MasterKeys keys = configured
-                .map(EncryptionConfig::masterKeys)
-                .filter(_ -> !selection.keys().isSet())
-                .orElse(selection.keys());
+        MasterKeys keys = encrypt && !locked.isEncrypted()
+                ? new MasterKeys(Optional.empty(), Optional.empty())
+                : configured
+                        .map(EncryptionConfig::masterKeys)
+                        .filter(_ -> !selection.keys().isSet())
+                        .orElse(selection.keys());
         Repository repository = locked.unlock(keys, disk);
         Refusal.unless(
                 decrypt || configured.isPresent() || !repository.encryption().isEnabled(),

@@ -137,7 +137,15 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         }
     }
 
+    public boolean isEncrypted() {
+        return keyringFiles().findAny().isPresent();
+    }
+
+    /** With a key, only backups that it authenticates are accepted: whoever can write the storage could put others in their place. */
     public Repository unlock(MasterKeys keys, Disk disk) {
+        Refusal.unless(
+                !keys.isSet() || isEncrypted(),
+                "The backups are not encrypted, so the key cannot show who wrote them. If you expect that, leave out the key, or restore with --encrypt.");
         return new Repository(
                 storage,
                 keyring(keys, disk).map(keyring -> keyring.unlock(keys, disk)).orElse(Encryption.NONE));

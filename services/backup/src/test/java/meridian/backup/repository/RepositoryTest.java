@@ -3,6 +3,7 @@ package meridian.backup.repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ import meridian.base.Randomness;
 import meridian.component.BackupSource;
 import meridian.s3.StorageLocation;
 import meridian.server.Refusal;
+import meridian.server.encryption.MasterKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -298,6 +300,23 @@ class RepositoryTest {
             repository.storage().put(name + "/SHA256SUMS", Bytes.utf8(checksums).array());
             assertThatThrownBy(fetch::run).hasMessageContaining("SHA256SUMS");
         }
+    }
+
+    @Test
+    void with_a_key_an_unencrypted_backup_is_refused() throws Exception {
+        backUp(records(1, 100, 1));
+        Path key = Files.writeString(home.resolve("master.key"), "00".repeat(Encryption.KEY_BYTES));
+
+        assertThatThrownBy(() -> repository.unlock(new MasterKeys(Optional.of(key), Optional.empty()), disk))
+                .hasMessageContaining("not encrypted");
+    }
+
+    @Test
+    void an_unencrypted_manifest_among_encrypted_backups_is_refused() throws Exception {
+        Backup planted = backUp(records(1, 100, 1));
+        encrypt();
+
+        assertThatThrownBy(() -> read(planted)).hasMessageContaining("damaged");
     }
 
     @Test
