@@ -1,6 +1,12 @@
 package meridian.edge.cache;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.AsciiString;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import meridian.edge.request.Request;
 
 /**
@@ -12,15 +18,35 @@ public enum Audience {
     ANONYMOUS,
     /** Cookies at most. */
     COOKIES,
-    /** Also an Authorization header or a client certificate (RFC 9111, 3.5). */
+    /** Also an Authorization header, an API key or a client certificate (RFC 9111, 3.5). */
     AUTHORIZED;
 
-    static Audience of(Request request) {
+    /** Parts of the names of headers with credentials, such as X-Api-Key and X-Auth-Token. */
+    private static final List<String> CREDENTIALS =
+            List.of("auth", "key", "token", "secret", "session", "credential", "password", "jwt", "signature");
+
+    /** @param keyed the headers in the route's cache key; clients that differ in them share no response anyway */
+    static Audience of(Request request, List<String> keyed) {
         if (request.headers().contains(HttpHeaderNames.AUTHORIZATION)
-                || request.client().certificate().isPresent()) {
+                || request.client().certificate().isPresent()
+                || hasCredentials(request.headers(), keyed)) {
             return AUTHORIZED;
         }
         return request.headers().contains(HttpHeaderNames.COOKIE) ? COOKIES : ANONYMOUS;
+    }
+
+    private static boolean hasCredentials(HttpHeaders headers, List<String> keyed) {
+        Iterator<Map.Entry<CharSequence, CharSequence>> each = headers.iteratorCharSequence();
+        while (each.hasNext()) {
+            CharSequence name = each.next().getKey();
+            for (int i = 0; i < CREDENTIALS.size(); i++) {
+                if (AsciiString.containsIgnoreCase(name, CREDENTIALS.get(i))
+                        && !keyed.contains(name.toString().toLowerCase(Locale.ROOT))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     public boolean includes(Audience request) {

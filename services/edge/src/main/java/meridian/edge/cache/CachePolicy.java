@@ -162,11 +162,14 @@ public record CachePolicy(
 
     /**
      * Only the origin can declare a response the same for clients with credentials. {@code max-age=0} does not: with
-     * it, frameworks mark pages that are personal.
+     * it, frameworks mark pages that are personal. Nor does {@code public} alone if the lifetime is the route's: the origin expects to be asked again.
      */
-    private static Audience audience(CacheControl control, Optional<Duration> explicit) {
+    private Audience audience(CacheControl control, Optional<Duration> explicit) {
         boolean hasLifetime = explicit.filter(Duration::isPositive).isPresent() && !control.has("no-cache");
-        if (control.has("public") || (hasLifetime && (control.has("s-maxage") || control.has("must-revalidate")))) {
+        boolean hasRoutesLifetime =
+                !control.has("no-cache") && (ttl.isPresent() || (defaultTtl.isPresent() && explicit.isEmpty()));
+        if ((control.has("public") && (hasLifetime || !hasRoutesLifetime))
+                || (hasLifetime && (control.has("s-maxage") || control.has("must-revalidate")))) {
             return Audience.AUTHORIZED;
         }
         return hasLifetime ? Audience.COOKIES : Audience.ANONYMOUS;

@@ -42,7 +42,7 @@ public record CacheRequest(CacheKey key, Audience audience) {
      * @param request as received, but with {@link KeyConfig#filter} applied
      * @param destination identifies the route's settings, and where the request goes
      */
-    public static CacheRequest of(Request request, String destination) {
+    public static CacheRequest of(Request request, String destination, KeyConfig key) {
         HttpHeaders headers = request.headers();
         // The Host header as the origin gets it: its port and spelling may appear in the response.
         String context = (request.client().secure() ? "https://" : "http://") + headers.get(HttpHeaderNames.HOST, "")
@@ -55,7 +55,8 @@ public record CacheRequest(CacheKey key, Audience audience) {
                     .map(name -> "\n" + name + ":" + String.join("\r", headers.getAll(name)))
                     .collect(Collectors.joining());
         }
-        return new CacheRequest(new CacheKey(url(request.target()), context, "", 0), Audience.of(request));
+        return new CacheRequest(
+                new CacheKey(url(request.target()), context, "", 0), Audience.of(request, key.headers()));
     }
 
     /** The URL as in keys and purges. */

@@ -97,7 +97,8 @@ final class CacheHandler implements RequestHandler {
             String destination = route.fingerprint()
                     + (action instanceof Action.ToService(String service) ? " " + service : "")
                     + (route.config().rewrite().isPresent() ? " " + route.uri(request) : "");
-            exchange.handleWith(new CacheHandler(exchange, action, request, CacheRequest.of(request, destination)));
+            exchange.handleWith(
+                    new CacheHandler(exchange, action, request, CacheRequest.of(request, destination, policy.key())));
         }
     }
 

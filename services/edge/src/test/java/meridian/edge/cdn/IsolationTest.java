@@ -13,6 +13,7 @@ import meridian.server.config.ConfigFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Cache poisoning and cache deception: a stored response reaches only clients who may see it. */
 class IsolationTest extends WithCachingGateway {
@@ -159,6 +160,8 @@ class IsolationTest extends WithCachingGateway {
             {ttl: 1h}         | Cache-Control: max-age=0, must-revalidate
             true              | Last-Modified: Mon, 01 Jan 2001 00:00:00 GMT
             true              | ETag: "the-same-for-all"
+            {default-ttl: 1h} | Cache-Control: public
+            {ttl: 1h}         | Cache-Control: public, max-age=0
             """)
     void a_response_to_cookies_is_stored_only_if_the_origin_states_a_lifetime(String policy, String header) {
         start(policy);
@@ -167,6 +170,33 @@ class IsolationTest extends WithCachingGateway {
         assertThat(client.get("/account/x.css", "Cookie: victim").cacheStatus()).endsWith("detail=cookie");
         assertThat(client.get("/account/x.css").text()).isEmpty();
         assertThat(client.get("/account/x.css", "Cookie: other").text()).isEqualTo("other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "x-api-key",
+                "apikey",
+                "x-auth-token",
+                "private-token",
+                "ocp-apim-subscription-key",
+                "x-session-id"
+            })
+    void a_response_to_an_api_key_is_not_shared(String name) {
+        start("{default-ttl: 1h}");
+        origin.script((request, out) -> out.send(200, request.header(name)));
+        client.get("/", name + ": victim");
+        assertThat(client.get("/", name + ": other").text()).isEqualTo("other");
+        assertThat(client.get("/").text()).isEmpty();
+    }
+
+    @Test
+    void an_api_key_in_the_cache_key_has_its_own_response() {
+        start("{default-ttl: 1h, key: {headers: X-Api-Key}}");
+        origin.respondWith();
+        assertThat(Stream.of("a", "b", "a")
+                        .map(key -> client.get("/", "X-Api-Key: " + key).text()))
+                .containsExactly("v1", "v2", "v1");
     }
 
     @Test
