@@ -33,7 +33,7 @@ class BucketOriginTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.inRegions("eu", "us")
             .with(Components.ALL)
-            .settings("edge: {key: edge}\nkafka: {startup: never}")
+            .settings("edge: {key: edge, buckets: site}\nkafka: {startup: never}")
             .start();
 
     @AutoClose

@@ -59,8 +59,9 @@ class ConsolePagesTest {
         }
         cluster = TestCluster.inRegions("eu", "us", "ap")
                 .with(Components.ALL)
-                .settings("edge: {key: gateway}\nflow: {workers: '%s'}"
+                .settings("edge: {key: gateway, folders: '%s'}\nflow: {workers: '%s'}"
                         .formatted(
+                                System.getProperty("java.io.tmpdir"),
                                 Path.of("../../target/builds/current/workers").toAbsolutePath()))
                 .start();
         browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));

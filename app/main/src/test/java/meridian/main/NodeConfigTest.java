@@ -31,6 +31,7 @@ import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
 import meridian.edge.GatewayComponent;
+import meridian.edge.StoredLimits;
 import meridian.etcd.EtcdConfig;
 import meridian.etcd.EtcdLimits;
 import meridian.etcd.EtcdTimes;
@@ -516,7 +517,10 @@ class NodeConfigTest {
                                         1 << 20,
                                         2,
                                         Duration.ofSeconds(3)),
-                                new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
+                                new GatewayComponent.Config(
+                                        Optional.of(FOLDER.resolve("edge.yaml")),
+                                        Optional.empty(),
+                                        new StoredLimits(List.of(), List.of())),
                                 new AutoscaleConfig(
                                         7,
                                         new ProcessConfig(true, 8, 2000, 3000, Optional.of("apps"), 1 << 20),

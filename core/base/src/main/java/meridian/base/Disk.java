@@ -37,6 +37,11 @@ public interface Disk {
     /** Resolves the path, following links; empty if it is neither a regular file nor a folder. */
     Optional<Found> find(Path path);
 
+    /** The absolute path without links, also if its last names do not exist yet. Fails for a link that leads nowhere. */
+    default Path withoutLinks(Path path) {
+        return path.toAbsolutePath().normalize();
+    }
+
     /** The plain files of a folder, sorted by name; none if the folder does not exist. */
     List<Path> list(Path folder);
 

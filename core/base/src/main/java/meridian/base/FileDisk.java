@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -74,6 +75,15 @@ final class FileDisk implements Disk {
     @Override
     public Optional<Found> find(Path path) {
         return Files.exists(path) ? requesting(() -> stat(path)) : Optional.empty();
+    }
+
+    @Override
+    public Path withoutLinks(Path path) {
+        Path absolute = path.toAbsolutePath();
+        Path parent = absolute.getParent();
+        return parent == null || Files.exists(absolute, LinkOption.NOFOLLOW_LINKS)
+                ? requesting(absolute::toRealPath)
+                : withoutLinks(parent).resolve(absolute.getName(absolute.getNameCount() - 1));
     }
 
     private static Optional<Found> stat(Path path) throws IOException {

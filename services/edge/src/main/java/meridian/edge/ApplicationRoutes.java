@@ -1,5 +1,6 @@
 package meridian.edge;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,16 +22,23 @@ final class ApplicationRoutes {
     static final ApiCall<String, Boolean> DELETE = new ApiCall<>("edge", "delete-routes", String.class, Boolean.class);
 
     private final NodeContext node;
+    private final StoredLimits limits;
     private final SystemState state;
 
     record Routes(String application, String text) {}
 
     record All(Map<String, String> texts) {}
 
-    ApplicationRoutes(NodeContext node) {
+    ApplicationRoutes(NodeContext node, StoredLimits limits) {
+        this.limits = limits;
         this.node = node;
         // Apart from the gateway's own state, so that following it does not load the purges.
         this.state = node.of("routes", List.of()).state();
+    }
+
+    /** @throws IllegalArgumentException as {@link GatewayFragment#merge} */
+    GatewayConfig merge(String base, Collection<String> fragments) {
+        return GatewayFragment.merge(base, fragments, limits, node);
     }
 
     /** @param listener receives all fragments, ordered by application */
@@ -70,11 +78,7 @@ final class ApplicationRoutes {
         request.requireRoot(routes.application);
         Map<String, String> all = new TreeMap<>(state.texts(""));
         all.put(routes.application, routes.text);
-        Refusal.unless(
-                !GatewayFragment.merge(base.get(), all.values(), node)
-                        .listeners()
-                        .isEmpty(),
-                "the gateway has no listener");
+        Refusal.unless(!merge(base.get(), all.values()).listeners().isEmpty(), "the gateway has no listener");
         return true;
     }
 }

@@ -47,7 +47,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
      * @param file a file
      * @param key a key of the store
      */
-    public record Config(Optional<Path> file, Optional<String> key) {
+    public record Config(Optional<Path> file, Optional<String> key, StoredLimits limits) {
         public Config {
             if (file.isPresent() && key.isPresent()) {
                 throw new IllegalArgumentException("edge.config and edge.key are both set: keep one of them");
@@ -78,7 +78,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                         "key",
                         Kinds.TEXT.orNothing(),
                         "",
-                        "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."));
+                        "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."),
+                StoredLimits.read(section));
     }
 
     @Override
@@ -106,7 +107,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 Optional.of(
                         token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))),
                 Optional.of(host));
-        ApplicationRoutes routes = new ApplicationRoutes(node);
+        ApplicationRoutes routes = new ApplicationRoutes(node, config.limits);
         try {
             if (config.file.isPresent()) {
                 routes.register(() -> {

@@ -1,17 +1,16 @@
 package meridian.edge;
 
-import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.base.Disk;
 import meridian.component.NodeContext;
 import meridian.component.PortOffset;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
-import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
 
 /** The part of a gateway's configuration that an application file contributes. */
@@ -26,14 +25,15 @@ record GatewayFragment(
 
     /**
      * @param fragments their routes come first, in this order
-     * @throws IllegalArgumentException if a text is invalid, or two define the same name
+     * @throws IllegalArgumentException if a text is invalid or exceeds the limits, or two define the same name
      */
-    static GatewayConfig merge(String base, Collection<String> fragments, NodeContext node) {
-        Path folder = node.folder();
+    static GatewayConfig merge(String base, Collection<String> fragments, StoredLimits limits, NodeContext node) {
+        Disk disk = node.ports().disk();
         GatewayFragment all = fragments.stream()
-                .map(text -> ConfigFile.read(text, folder, GatewayFragment::read))
+                .map(text -> limits.parse(text, disk, GatewayFragment::read))
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
-        GatewayConfig own = ConfigFile.read(base, folder, GatewayConfig::read);
+        GatewayConfig own = limits.parse(base, disk, GatewayConfig::read);
+        limits.requireBuckets(own.routes(), all.routes());
         return own.with(all.withPortOffset(node.use(PortOffset.class).get())
                 .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
     }

@@ -29,7 +29,7 @@ final class StoredGateway implements AutoCloseable {
 
     private static final Executor RETRY = CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS, Tasks.VIRTUAL);
 
-    private final NodeContext node;
+    private final ApplicationRoutes routes;
     private final GatewayContext context;
     private final Optional<KeyRangeWatcher> keys;
     private final StateFollower applications;
@@ -48,7 +48,7 @@ final class StoredGateway implements AutoCloseable {
     private long changes;
 
     StoredGateway(NodeContext node, Optional<String> key, ApplicationRoutes routes, GatewayContext context) {
-        this.node = node;
+        this.routes = routes;
         this.context = context;
         this.baseIsKnown = key.isEmpty();
         this.keys = key.map(
@@ -86,7 +86,7 @@ final class StoredGateway implements AutoCloseable {
             return;
         }
         try {
-            GatewayConfig config = GatewayFragment.merge(base(), fragments, node);
+            GatewayConfig config = routes.merge(base(), fragments);
             if (gateway == null) {
                 gateway = Gateway.start(config, context);
             } else {

@@ -41,6 +41,7 @@ public final class ConfigFile implements Fields {
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
 
     private final Path folder;
+    private final Function<Path, Optional<String>> pathRefusal;
     private final Function<String, Optional<String>> environment;
     private final String path;
     private final int line;
@@ -52,12 +53,14 @@ public final class ConfigFile implements Fields {
 
     private ConfigFile(
             Path folder,
+            Function<Path, Optional<String>> pathRefusal,
             Function<String, Optional<String>> environment,
             String path,
             int line,
             List<Problem> problems,
             References references) {
         this.folder = folder;
+        this.pathRefusal = pathRefusal;
         this.environment = environment;
         this.path = path;
         this.line = line;
@@ -75,15 +78,26 @@ public final class ConfigFile implements Fields {
 
     /** @param environment the variables; the file's author can read them, so it must be the operator */
     public static <T> T read(String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
-        return draft(yaml, folder, environment, part).orThrow();
+        return draft(yaml, folder, _ -> Optional.empty(), environment, part).orThrow();
+    }
+
+    /** @param pathRefusal is asked about every value that is a path, and says why the text's author may not name it */
+    public static <T> T readConfined(
+            String yaml, Path folder, Function<Path, Optional<String>> pathRefusal, Part<T> part) {
+        return draft(yaml, folder, pathRefusal, _ -> Optional.empty(), part).orThrow();
     }
 
     private static <T> Draft<T> draft(
-            String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
+            String yaml,
+            Path folder,
+            Function<Path, Optional<String>> pathRefusal,
+            Function<String, Optional<String>> environment,
+            Part<T> part) {
         List<Problem> problems = new ArrayList<>();
         References references = new References();
         try {
-            T value = new ConfigFile(folder, environment, "", 1, problems, references).read(part, "", parse(yaml));
+            T value = new ConfigFile(folder, pathRefusal, environment, "", 1, problems, references)
+                    .read(part, "", parse(yaml));
             problems.addAll(references.problems());
             problems.sort(Comparator.comparingInt(Problem::line));
             return new Draft<>(value, problems);
@@ -102,7 +116,7 @@ public final class ConfigFile implements Fields {
     /** As above, but it throws only if the text is not YAML, exceeds those limits, or has too many problems. */
     public static <T> Draft<T> draftUntrusted(String yaml, Part<T> part) {
         parseUntrusted(yaml);
-        return draft(yaml, Path.of(""), _ -> Optional.empty(), part);
+        return draft(yaml, Path.of(""), _ -> Optional.empty(), _ -> Optional.empty(), part);
     }
 
     static Node parseUntrusted(String yaml) {
@@ -153,7 +167,7 @@ public final class ConfigFile implements Fields {
             report(new Problem(begin, where + ": keys belong here, not '" + shown(node) + "'"));
             return Description.defaults(part);
         }
-        ConfigFile inner = new ConfigFile(folder, environment, where, begin, problems, references);
+        ConfigFile inner = new ConfigFile(folder, pathRefusal, environment, where, begin, problems, references);
         mapping.getValue().forEach(inner::take);
         int before = problems.size();
         try {
@@ -270,6 +284,9 @@ public final class ConfigFile implements Fields {
             if (node instanceof ScalarNode) {
                 text = fill(text).strip();
                 T value = kind.parser().apply(text);
+                if (value instanceof Path file) {
+                    pathRefusal.apply(folder.resolve(file)).ifPresent(reason -> reportError(name, reason));
+                }
                 if (!kind.group().isEmpty()) {
                     references.use(line(node.getStartMark()), within(name), text, kind.group());
                 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import meridian.server.config.Fields;
+import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
@@ -33,6 +34,15 @@ public record JwtConfig(
         int waitingMax) {
     private static final Pattern ADDRESS = Pattern.compile("[a-z][a-z0-9+.-]*://.*");
     private static final Pattern THIS_MACHINE = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1]");
+
+    /** A URI or a Path. A file is always a Path, so that the limits on paths apply to it. */
+    private static final Kind<Object> KEYS = Kind.of("a path or a URL", "keys.json", text -> {
+        if (!ADDRESS.matcher(text).matches()) {
+            return Path.of(text);
+        }
+        URI url = URI.create(text);
+        return "file".equals(url.getScheme()) && url.getAuthority() == null ? Path.of(url) : url;
+    });
 
     public JwtConfig {
         String scheme = String.valueOf(keys.getScheme());
@@ -77,12 +87,10 @@ public record JwtConfig(
     }
 
     static JwtConfig read(Fields fields) {
-        String keys = fields.required(
-                "keys", Kinds.TEXT, "The keys (JWKS): a file, or a URL such as https://login.example.org/keys.");
+        Object keys = fields.required(
+                "keys", KEYS, "The keys (JWKS): a file, or a URL such as https://login.example.org/keys.");
         return new JwtConfig(
-                ADDRESS.matcher(keys).matches()
-                        ? URI.create(keys)
-                        : fields.folder().resolve(Path.of(keys)).toUri(),
+                keys instanceof Path file ? fields.folder().resolve(file).toUri() : (URI) keys,
                 fields.value("refresh", Kinds.DURATION, "5m", "How often the keys are reloaded."),
                 fields.value(
                         "refresh-min",

@@ -1,0 +1,85 @@
+package meridian.edge;
+
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import meridian.base.Disk;
+import meridian.component.Buckets;
+import meridian.edge.route.RouteConfig;
+import meridian.server.config.Checks;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Fields;
+import meridian.server.config.Kinds;
+
+/**
+ * What a configuration in the store may name. The gateway reads and writes with the node's rights, and the user who wrote the
+ * configuration may have none of them.
+ *
+ * @param folders all paths are below these; relative ones start at the first
+ * @param buckets those that the routes of {@code edge.key} may serve
+ */
+public record StoredLimits(List<Path> folders, List<String> buckets) {
+    public StoredLimits {
+        folders = List.copyOf(folders);
+        buckets = List.copyOf(buckets);
+    }
+
+    static StoredLimits read(Fields section) {
+        return new StoredLimits(
+                section
+                        .values(
+                                "folders",
+                                Kinds.FILE,
+                                "The folders whose files `edge.key` and applications may name: static files, certificates, access logs. Relative paths there start at the first. Their authors can serve and overwrite all of these files.")
+                        .stream()
+                        .map(section.folder()::resolve)
+                        .toList(),
+                section.values("buckets", Kinds.TEXT, "The buckets that the routes of `edge.key` may serve."));
+    }
+
+    /** @throws IllegalArgumentException if the text is invalid, or names a path outside the folders */
+    <T> T parse(String text, Disk disk, Fields.Part<T> part) {
+        return ConfigFile.readConfined(
+                text,
+                folders.isEmpty() ? Path.of("") : folders.getFirst(),
+                path -> contains(path, disk)
+                        ? Optional.empty()
+                        : Optional.of(
+                                path + " is not below a folder that edge.folders names in the node's configuration"),
+                part);
+    }
+
+    private boolean contains(Path path, Disk disk) {
+        try {
+            Path real = disk.withoutLinks(path);
+            // A ".." remains after a folder that does not exist yet.
+            return StreamSupport.stream(real.spliterator(), false)
+                            .noneMatch(name -> name.toString().equals(".."))
+                    && folders.stream()
+                            .flatMap(folder -> disk.find(folder).stream())
+                            .anyMatch(folder -> real.startsWith(folder.real()));
+        } catch (UncheckedIOException _) {
+            return false;
+        }
+    }
+
+    /**
+     * @param ofApplications only root can apply these, who may read every bucket
+     * @throws IllegalArgumentException if a route serves another bucket
+     */
+    void requireBuckets(List<RouteConfig> ofKey, List<RouteConfig> ofApplications) {
+        Checks checks = new Checks();
+        ofKey.stream()
+                .flatMap(route -> route.bucket().stream())
+                .forEach(bucket -> checks.unless(
+                        buckets.contains(bucket),
+                        "bucket " + bucket + " is not among edge.buckets in the node's configuration"));
+        ofApplications.stream()
+                .flatMap(route -> route.bucket().stream())
+                .forEach(bucket ->
+                        checks.unless(!bucket.equals(Buckets.SYSTEM), "bucket " + bucket + " cannot be served"));
+        checks.done();
+    }
+}
