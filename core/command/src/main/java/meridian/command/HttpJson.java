@@ -36,10 +36,21 @@ public final class HttpJson {
         return get(url, timeout, Optional.empty());
     }
 
+    /** As above, with a bearer token if there is one. */
+    public static Optional<JsonNode> getAs(Optional<String> token, String url, Duration timeout) {
+        return get(url, timeout, Optional.empty(), token);
+    }
+
     /** @param tls for an https URL: trusts only the queried node, under any host name */
     public static Optional<JsonNode> get(String url, Duration timeout, Optional<SSLContext> tls) {
+        return get(url, timeout, tls, Optional.empty());
+    }
+
+    private static Optional<JsonNode> get(
+            String url, Duration timeout, Optional<SSLContext> tls, Optional<String> token) {
         try {
             HttpURLConnection connection = open(url, timeout);
+            token.ifPresent(text -> connection.setRequestProperty("Authorization", "Bearer " + text));
             if (connection instanceof HttpsURLConnection secured && tls.isPresent()) {
                 secured.setSSLSocketFactory(tls.get().getSocketFactory());
                 secured.setHostnameVerifier((_, _) -> true);

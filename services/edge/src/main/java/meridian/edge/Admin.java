@@ -2,21 +2,25 @@ package meridian.edge;
 
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.security.MessageDigest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
+import meridian.access.Access;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.component.AccessControl;
+import meridian.component.HttpException;
 import meridian.edge.socket.Loops;
 import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
-import meridian.server.Metrics;
 
 /**
- * Admin listener: shows a gateway's status and lets operators drain endpoints. It is unauthenticated, so it listens on
- * loopback only.
+ * Admin listener: shows a gateway's status and lets operators drain endpoints. It has no TLS, so it listens on
+ * loopback only. It requires a token if one is configured, or if it is in a node with access control.
  */
 final class Admin implements AutoCloseable {
     private static final int OK = AdminResponse.OK;
@@ -24,27 +28,65 @@ final class Admin implements AutoCloseable {
 
     private final Address wanted;
     private final Gateway gateway;
+    private final Optional<AccessControl> access;
     private final HttpServer server;
+    private volatile Optional<String> adminToken;
 
     /** @throws IllegalArgumentException if the port cannot be bound */
-    Admin(Address address, Gateway gateway, Metrics metrics, Loops loops) {
+    Admin(Address address, Gateway gateway, Optional<String> adminToken, GatewayContext context, Loops loops) {
+        this.adminToken = adminToken;
+        this.access = context.node().map(node -> node.context().access());
         this.wanted = address;
         this.gateway = gateway;
         GatewayControl control = gateway.control();
         Map<String, AdminHandler> pages = new HashMap<>(Map.of(
                 "GET /health", AdminHandler.of(this::health),
-                "GET /metrics", AdminHandler.of(metrics::response),
+                "GET /metrics", AdminHandler.of(context.metrics()::response),
                 "GET /status",
-                        AdminHandler.of(() -> new AdminResponse(
-                                OK, JSON, Bytes.utf8(control.status().toPrettyString() + "\n"))),
-                "POST /drain", AdminHandler.of(this::drain),
-                "POST /services/*", question -> control.change(question.path(), question.query())));
-        pages.putAll(CacheOperations.of(gateway).pages(UnaryOperator.identity()));
+                        guarded(
+                                _ -> true,
+                                AdminHandler.of(() -> new AdminResponse(
+                                        OK, JSON, Bytes.utf8(control.status().toPrettyString() + "\n")))),
+                "POST /drain", forRoot(AdminHandler.of(this::drain)),
+                "POST /services/*", forRoot(question -> control.change(question.path(), question.query()))));
+        pages.putAll(CacheOperations.of(gateway).pages(this::forRoot));
         try {
             server = HttpServer.start(loops.shared(), "admin", address, Optional.empty(), pages);
         } catch (UncheckedIOException e) {
             throw new IllegalArgumentException("admin: " + e.getMessage() + "; choose another port", e);
         }
+    }
+
+    private AdminHandler forRoot(AdminHandler page) {
+        return guarded(user -> user.roles().contains(Access.ROOT), page);
+    }
+
+    private AdminHandler guarded(Predicate<Access.User> allowed, AdminHandler page) {
+        return request -> {
+            Optional<AccessControl> cluster = access.filter(each -> each.state().enabled());
+            Optional<String> own = adminToken;
+            if ((cluster.isEmpty() && own.isEmpty())
+                    || own.filter(token -> isSentWith(request, token)).isPresent()) {
+                return page.respond(request);
+            }
+            return cluster.flatMap(users -> request.token().flatMap(users::userOf))
+                    .map(user -> allowed.test(user)
+                            ? page.respond(request)
+                            : new HttpException(AdminResponse.FORBIDDEN, "This requires the root role.").response())
+                    .orElseGet(() -> new HttpException(
+                                    AdminResponse.UNAUTHORIZED, "Send a token in the header Authorization.")
+                            .response());
+        };
+    }
+
+    private static boolean isSentWith(AdminRequest request, String token) {
+        return MessageDigest.isEqual(
+                Bytes.utf8(request.token().orElse("")).array(),
+                Bytes.utf8(token).array());
+    }
+
+    void requireToken(Optional<String> token) {
+        adminToken = token;
     }
 
     private AdminResponse health() {

@@ -209,7 +209,10 @@ public final class Gateway implements AutoCloseable {
             admin = null;
         }
         if (admin == null && wanted.admin().isPresent()) {
-            admin = new Admin(wanted.admin().get(), this, context.metrics(), loops);
+            admin = new Admin(wanted.admin().get(), this, wanted.adminToken(), context, loops);
+        }
+        if (admin != null) {
+            admin.requireToken(wanted.adminToken());
         }
     }
 

@@ -34,6 +34,7 @@ public record GatewayConfig(
         ForwardedHeadersConfig forwarded,
         Optional<AccessLogConfig> accessLog,
         Optional<Address> admin,
+        Optional<String> adminToken,
         DnsConfig dns,
         HttpEndpoint kubernetes,
         LoopsConfig loops,
@@ -49,6 +50,15 @@ public record GatewayConfig(
                     throw new IllegalArgumentException("others can reach it");
                 }
                 return address;
+            });
+
+    private static final int TOKEN_LENGTH_MIN = 16;
+    private static final Kind<String> TOKEN =
+            Kind.of("a secret of at least 16 characters", "0123456789abcdef", text -> {
+                if (text.length() < TOKEN_LENGTH_MIN) {
+                    throw new IllegalArgumentException("it can be guessed");
+                }
+                return text;
             });
 
     public GatewayConfig {
@@ -70,6 +80,7 @@ public record GatewayConfig(
                 forwarded,
                 accessLog,
                 admin,
+                adminToken,
                 dns,
                 kubernetes,
                 loops,
@@ -95,6 +106,10 @@ public record GatewayConfig(
                 fields.optionalGroup("access-log", AccessLogConfig::read, "Writes a line for each request."),
                 fields.optional(
                         "admin", LOOPBACK, "The admin listener, for `./meridian edge top`, Prometheus and operators."),
+                fields.optional(
+                        "admin-token",
+                        TOKEN,
+                        "A bearer token that the admin listener requires, except for /health and /metrics."),
                 fields.group("dns", DnsConfig::read, "DNS resolution of endpoint names."),
                 fields.optionalGroup(
                                 "kubernetes",

@@ -126,6 +126,20 @@ class AdminTest {
     }
 
     @Test
+    void a_configured_token_is_required_for_changes() throws Exception {
+        String token = "0123456789abcdef";
+        gateway.apply(Path.of(""), """
+            listeners: {web: {address: "127.0.0.1:0"}}
+            routes: [{answer: {text: up}}]
+            admin-token: %s
+            """.formatted(token));
+
+        assertThat(gateway.steer("/drain").statusCode()).isEqualTo(401);
+        assertThat(gateway.poll("/health").statusCode()).isEqualTo(200);
+        assertThat(gateway.steer("/drain", token).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void draining_is_visible_to_load_balancers_in_front() throws Exception {
         assertThat(gateway.poll("/health").statusCode()).isEqualTo(200);
         gateway.steer("/drain");

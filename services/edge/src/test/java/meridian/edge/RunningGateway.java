@@ -65,6 +65,12 @@ final class RunningGateway implements AutoCloseable {
                 .POST(BodyPublishers.noBody()));
     }
 
+    HttpResponse<String> steer(String path, String token) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(uri(gateway.adminAddress().orElseThrow(), path))
+                .header("Authorization", "Bearer " + token)
+                .POST(BodyPublishers.noBody()));
+    }
+
     private static URI uri(InetSocketAddress address, String path) {
         return URI.create("http://127.0.0.1:" + address.getPort() + path);
     }

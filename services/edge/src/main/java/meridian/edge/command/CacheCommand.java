@@ -21,6 +21,7 @@ import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Json;
 import meridian.command.OutputFormat;
+import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.component.Formats;
@@ -48,10 +49,12 @@ abstract class CacheCommand implements Callable<Integer> {
     private final Remote remote;
 
     final Screen screen;
+    private final PasswordSource passwords;
 
     private CacheCommand(CommandContext context) {
         this.remote = context.remote();
         this.screen = context.screen();
+        this.passwords = context.passwords();
     }
 
     /** @param direct the request to an admin listener, from its URL */
@@ -62,9 +65,9 @@ abstract class CacheCommand implements Callable<Integer> {
         }
         try (HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            HttpResponse<String> response = client.send(
-                    direct.apply("http://" + admin).timeout(RESPONSE_MAX).build(),
-                    HttpResponse.BodyHandlers.ofString());
+            HttpRequest.Builder sent = direct.apply("http://" + admin).timeout(RESPONSE_MAX);
+            passwords.token().ifPresent(token -> sent.header("Authorization", "Bearer " + token));
+            HttpResponse<String> response = client.send(sent.build(), HttpResponse.BodyHandlers.ofString());
             JsonNode body = Json.read(response.body());
             if (response.statusCode() != HttpURLConnection.HTTP_OK) {
                 throw new Failure(body.path("error").asText());

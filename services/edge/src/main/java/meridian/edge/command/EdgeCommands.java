@@ -18,7 +18,7 @@ public final class EdgeCommands {
                 CommandEntry.of("run", () -> new EdgeCommand.Run(context)),
                 CommandEntry.of("check", () -> new EdgeCommand.Check(context.screen(), context.disk())),
                 CommandEntry.of("schema", () -> new EdgeCommand.Schema(context.screen())),
-                CommandEntry.of("top", () -> new EdgeTopCommand(context.screen())),
+                CommandEntry.of("top", () -> new EdgeTopCommand(context)),
                 CommandEntry.of("purge", () -> new CacheCommand.Purge(context)),
                 CommandEntry.of("cached", () -> new CacheCommand.Cached(context)),
                 CommandEntry.of("password", () -> new EdgeCommand.Password(context.screen(), context.passwords())));

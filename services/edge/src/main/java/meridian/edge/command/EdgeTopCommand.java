@@ -9,10 +9,12 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Ticker;
+import meridian.command.CommandContext;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
 import meridian.command.OutputFormat;
+import meridian.command.PasswordSource;
 import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,10 +59,12 @@ final class EdgeTopCommand implements Callable<Integer> {
     private OutputFormat output = OutputFormat.text;
 
     private final Screen screen;
+    private final PasswordSource passwords;
     private final Ticker ticker = Machine.ticker();
 
-    EdgeTopCommand(Screen screen) {
-        this.screen = screen;
+    EdgeTopCommand(CommandContext context) {
+        this.screen = context.screen();
+        this.passwords = context.passwords();
     }
 
     @Override
@@ -89,10 +93,12 @@ final class EdgeTopCommand implements Callable<Integer> {
     }
 
     private GatewaySample poll(Address address) {
-        return HttpJson.get("http://" + address + "/status", RESPONSE_MAX)
+        return HttpJson.getAs(passwords.token(), "http://" + address + "/status", RESPONSE_MAX)
                 .map(status -> GatewaySample.of(status, ticker.nanos()))
-                .orElseThrow(() -> new Failure("No gateway responds at " + address + ". Does one run, with admin: \""
-                        + address + "\" in its configuration? If it uses another port, pass --admin."));
+                .orElseThrow(() ->
+                        new Failure("No gateway responds at " + address + ". Does one run, with admin: \"" + address
+                                + "\" in its configuration? If it uses another port, pass --admin; if it needs a token, set "
+                                + PasswordSource.TOKEN + "."));
     }
 
     private void show(GatewaySample now, GatewaySample earlier) {
