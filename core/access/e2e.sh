@@ -5,8 +5,10 @@
 n1=127.0.0.1:2379 n2=127.0.0.1:2389 n3=127.0.0.1:2399
 etcdctl_as_root() { etcdctl --endpoints="$1" --user root:secret "${@:2}"; }
 etcdctl_as_anna() { etcdctl --endpoints="$1" --user anna:annas "${@:2}"; }
-etcdctl --endpoints=$n1 user add root:secret
-etcdctl --endpoints=$n2 auth enable
+etcdctl_as_owner() { etcdctl --endpoints="$1" --user "root:$(./meridian access secret --endpoints "$1")" "${@:2}"; }
+refused "owner's secret" etcdctl --endpoints=$n1 user add root:secret
+etcdctl_as_owner $n1 user add root:secret
+etcdctl_as_owner $n2 auth enable
 refused 'user name is empty' etcdctl --endpoints=$n3 put app/color red
 refused 'invalid user ID or password' etcdctl --endpoints=$n3 --user root:wrong put app/color red
 etcdctl_as_root $n3 put app/color red

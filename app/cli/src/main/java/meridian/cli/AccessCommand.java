@@ -4,12 +4,13 @@ import io.etcd.jetcd.api.AuthDisableRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
 import java.util.concurrent.Callable;
 import meridian.command.ExitCode;
+import meridian.command.Failure;
 import meridian.command.Remote;
 import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Commands that enable and disable access control. */
+/** Commands that enable and disable access control, or stand in for it. */
 final class AccessCommand {
     private AccessCommand() {}
 
@@ -63,6 +64,39 @@ final class AccessCommand {
         public Integer call() {
             remote.with(session -> session.accounts().authDisable(AuthDisableRequest.getDefaultInstance()));
             screen.print("Access control is off: all requests are allowed.");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "secret",
+            description = "Prints the owner's secret of a node on this machine.",
+            footer = {
+                "",
+                "While access control is off, other clients give it as their password or token for whatever runs code on the",
+                "nodes. It is valid on that node, until the node restarts.",
+                "",
+                "Examples:",
+                "  meridian access secret"
+            })
+    static final class Secret implements Callable<Integer> {
+        @Mixin
+        private final Remote remote;
+
+        private final Screen screen;
+
+        Secret(Remote remote, Screen screen) {
+            this.remote = remote;
+            this.screen = screen;
+        }
+
+        @Override
+        public Integer call() {
+            screen.print(
+                    remote.ownerSecret()
+                            .orElseThrow(
+                                    () -> new Failure(
+                                            "The node's data folder cannot be read. Run this on its machine, as its user, with its --data or --config.")));
             return ExitCode.OK;
         }
     }

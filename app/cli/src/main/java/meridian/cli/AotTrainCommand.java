@@ -18,6 +18,7 @@ import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
 import meridian.cli.local.NodeFile;
 import meridian.cli.local.NodeLauncher;
+import meridian.cli.local.OwnerSecret;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
@@ -72,7 +73,11 @@ final class AotTrainCommand implements Callable<Integer> {
                 }
             }
         } else if (!endpoints.isEmpty()) {
-            TrainingLoad.send(endpoints.stream().map(Address::parse).toList());
+            List<Address> nodes = endpoints.stream().map(Address::parse).toList();
+            TrainingLoad.send(
+                    nodes,
+                    OwnerSecret.find(nodes.getFirst(), () -> LocalCluster.dataFolders(folder(), disk))
+                            .orElseThrow());
         } else {
             trainCluster();
             for (Component<?> component : installation.components()) {
@@ -82,8 +87,12 @@ final class AotTrainCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
+    private Path folder() {
+        return installation.build().resolve("training");
+    }
+
     private void trainCluster() throws IOException, InterruptedException {
-        Path folder = installation.build().resolve("training");
+        Path folder = folder();
         disk.delete(folder); // An earlier run may have been killed.
         LocalCluster cluster = cluster(folder);
         try {

@@ -148,7 +148,8 @@ final class Commands implements CommandContext {
     private List<CommandEntry> access() {
         return List.of(
                 CommandEntry.of("on", () -> new AccessCommand.On(remote(), screen)),
-                CommandEntry.of("off", () -> new AccessCommand.Off(remote(), screen)));
+                CommandEntry.of("off", () -> new AccessCommand.Off(remote(), screen)),
+                CommandEntry.of("secret", () -> new AccessCommand.Secret(remote(), screen)));
     }
 
     private List<CommandEntry> users() {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
+import meridian.cli.local.OwnerSecret;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
@@ -148,19 +150,29 @@ final class RemoteOptions implements Remote {
 
     @Override
     public <T> T with(int attempt, Function<ClusterConnection, T> work) {
-        return connect(attempt, channel -> work.apply(session(channel)));
+        return connect(attempt, (address, channel) -> work.apply(session(address, channel)));
     }
 
     @Override
     public Optional<String> token() {
         return user().map(name -> connect(
                         0,
-                        channel -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds))
+                        (_, channel) -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds))
                                 .logIn(name, password(name))))
                 .orElseGet(passwords::token);
     }
 
-    private <T> T connect(int attempt, Function<Channel, T> work) {
+    @Override
+    public Optional<String> ownerSecret() {
+        complete();
+        return ownerSecret(reachable(0));
+    }
+
+    private Optional<String> ownerSecret(Address node) {
+        return OwnerSecret.find(node, cluster, installation, disk);
+    }
+
+    private <T> T connect(int attempt, BiFunction<Address, Channel, T> work) {
         complete();
         Address address = reachable(attempt);
         Optional<ClientTls> tls = tls();
@@ -169,7 +181,7 @@ final class RemoteOptions implements Remote {
                 () -> opened.updateAndGet(open -> open == null ? open(address, tls) : open);
         Channel channel = tls.isPresent() ? transport.get() : new SingleCalls(address, transport);
         try {
-            return work.apply(channel);
+            return work.apply(address, channel);
         } catch (StatusRuntimeException e) {
             throw new Failure(explain(e, address.toString()), e);
         } finally {
@@ -177,12 +189,13 @@ final class RemoteOptions implements Remote {
         }
     }
 
-    private ClusterConnection session(Channel channel) {
+    private ClusterConnection session(Address node, Channel channel) {
         ClusterConnection session = new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds));
         if (space != null) {
             session = session.with("meridian-space", space);
         }
-        return user == null ? passwords.token().map(session::with).orElse(session) : session.as(user, password(user));
+        Optional<String> login = user == null ? passwords.token() : session.logIn(user, password(user));
+        return login.or(() -> ownerSecret(node)).map(session::with).orElse(session);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -30,6 +31,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import meridian.base.Address;
+import meridian.command.ClusterConnection;
 import meridian.command.Text;
 
 /**
@@ -57,14 +59,18 @@ final class TrainingLoad {
     };
 
     private final List<ManagedChannel> channels;
+    private final String ownerSecret;
     private int requests;
     private int keys;
 
-    private TrainingLoad(List<ManagedChannel> channels) {
+    private TrainingLoad(List<ManagedChannel> channels, String ownerSecret) {
+        this.ownerSecret = ownerSecret;
         this.channels = channels;
     }
 
-    static void send(List<Address> nodes) throws IOException, InterruptedException, ExecutionException {
+    /** @param ownerSecret that of the first node */
+    static void send(List<Address> nodes, String ownerSecret)
+            throws IOException, InterruptedException, ExecutionException {
         List<ManagedChannel> channels = nodes.stream()
                 .map(node -> NettyChannelBuilder.forAddress(node.host(), node.port())
                         .usePlaintext()
@@ -72,7 +78,7 @@ final class TrainingLoad {
                         .build())
                 .toList();
         try {
-            TrainingLoad load = new TrainingLoad(channels);
+            TrainingLoad load = new TrainingLoad(channels, ownerSecret);
             int failures = 0;
             for (int round = 0; round < ROUNDS + failures; round++) {
                 try {
@@ -99,7 +105,9 @@ final class TrainingLoad {
         repeat(1_000, 32, () -> kv().range(range(true)));
         takeLocks(round);
         // Password hashing is slow until it is compiled.
-        AuthGrpc.newBlockingStub(nextChannel())
+        AuthGrpc.newBlockingStub(new ClusterConnection(channels.getFirst(), Duration.ZERO)
+                        .with(ownerSecret)
+                        .channel())
                 .userAdd(AuthUserAddRequest.newBuilder()
                         .setName("user-" + round)
                         .setPassword("training")

@@ -47,7 +47,7 @@ public final class AccessCodec {
 
     public static void writeCaller(ByteWriter writer, Caller caller) {
         switch (caller) {
-            case Caller.Anonymous() -> writer.u8(ANONYMOUS);
+            case Caller.Anonymous(), Caller.Owner() -> writer.u8(ANONYMOUS);
             case Caller.Unauthenticated() -> writer.u8(UNAUTHENTICATED);
             case Caller.User(String name, long since) ->
                 writer.u8(USER).text(name).varint(since);

@@ -27,5 +27,11 @@ public enum AccessProblem {
     TOO_MANY_TOKENS,
     TOKEN_TITLE_TOO_LONG,
     /** The change would leave access control on without any administrator. */
-    INVALID_MANAGEMENT
+    INVALID_MANAGEMENT,
+    /** Access control is off, and the caller has not presented the owner's secret. */
+    OWNER_REQUIRED;
+
+    /** What all protocols say that {@link #OWNER_REQUIRED} requires. */
+    public static final String OWNERS_SECRET =
+            "the owner's secret while access control is off. The meridian command supplies it for the node's user on the node's machine, and `meridian access secret` prints it.";
 }

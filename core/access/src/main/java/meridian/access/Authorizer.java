@@ -34,7 +34,7 @@ public final class Authorizer {
         }
         return switch (caller) {
             case Caller.Node() -> Optional.empty();
-            case Caller.Anonymous() -> Optional.of(AccessProblem.LOGIN_REQUIRED);
+            case Caller.Anonymous(), Caller.Owner() -> Optional.of(AccessProblem.LOGIN_REQUIRED);
             case Caller.Unauthenticated() ->
                 Optional.of(access.enabled() ? AccessProblem.LOGIN_REQUIRED : AccessProblem.NOT_ENABLED);
             case Caller.User _, Caller.Token _ ->
@@ -47,6 +47,23 @@ public final class Authorizer {
     /** Requires the root role. */
     public Optional<AccessProblem> admin() {
         return login().or(() -> isUnlimited() ? Optional.empty() : denied());
+    }
+
+    /**
+     * For whatever runs code on a node, names one of its files, or leads to either. It requires the root role also while access control
+     * is off; the owner's secret and root's certificate then stand for that role.
+     */
+    public Optional<AccessProblem> owner() {
+        boolean isOwner = caller instanceof Caller.Node
+                || caller instanceof Caller.Owner
+                || caller.equals(new Caller.Certified(Access.ROOT))
+                || isAdmin();
+        return admin().or(() -> isOwner ? Optional.empty() : Optional.of(AccessProblem.OWNER_REQUIRED));
+    }
+
+    /** As {@link #use}, but while access control is off it requires {@link #owner} or a grant. */
+    public Optional<AccessProblem> useProtected(String kind, Permission.Action action, KeyRange names) {
+        return use(kind, action, names).or(() -> rights().allow(kind, action, names) ? Optional.empty() : owner());
     }
 
     /** @param names all of them */
@@ -143,7 +160,7 @@ public final class Authorizer {
                         .filter(token -> token.content().user().equals(name))
                         .flatMap(_ -> access.user(name));
             case Caller.Certified(String name) -> access.user(name);
-            case Caller.Node(), Caller.Anonymous(), Caller.Unauthenticated() -> Optional.empty();
+            case Caller.Node(), Caller.Owner(), Caller.Anonymous(), Caller.Unauthenticated() -> Optional.empty();
         };
     }
 

@@ -6,6 +6,7 @@ package meridian.access;
  */
 public sealed interface Caller {
     Caller NODE = new Node();
+    Caller OWNER = new Owner();
     Caller ANONYMOUS = new Anonymous();
     Caller UNAUTHENTICATED = new Unauthenticated();
 
@@ -15,12 +16,18 @@ public sealed interface Caller {
             case User(String name, long _) -> name;
             case Token(String name, String _) -> name;
             case Certified(String name) -> name;
-            case Node(), Anonymous(), Unauthenticated() -> "";
+            case Node(), Owner(), Anonymous(), Unauthenticated() -> "";
         };
     }
 
     /** The node itself, which has all permissions. */
     record Node() implements Caller {}
+
+    /**
+     * A client that has presented the owner's secret of this node. It differs from an anonymous one only in {@link Authorizer#owner},
+     * and only on this node: it is encoded as anonymous.
+     */
+    record Owner() implements Caller {}
 
     /** A client that has not logged in. */
     record Anonymous() implements Caller {}

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,8 @@ public final class Tokens {
 
     /** Revoked tokens that are too young to have expired. */
     private final Map<String, Content> revoked = new HashMap<>();
+
+    private String ownerSecret = "";
 
     public Tokens(AccessConfig config, Clock clock, Ticker ticker, Randomness randomness) {
         this.timeToLive = config.tokenTimeToLive();
@@ -84,12 +87,33 @@ public final class Tokens {
         return spell(whole);
     }
 
+    /** Creates the secret that identifies {@link Caller#OWNER} on this node. It is not in the replicated state, which any client may read. */
+    public synchronized String issueOwnerSecret() {
+        ownerSecret = HexFormat.of().formatHex(randomness.nextBytes(SIGNATURE_BYTES));
+        return ownerSecret;
+    }
+
+    /** False only for a store outside a node, which runs no code for its clients. */
+    public synchronized boolean hasOwnerSecret() {
+        return !ownerSecret.isEmpty();
+    }
+
+    public synchronized boolean isOwnerSecret(String text) {
+        return hasOwnerSecret()
+                && text.length() == ownerSecret.length()
+                && MessageDigest.isEqual(
+                        Bytes.utf8(text).array(), Bytes.utf8(ownerSecret).array());
+    }
+
     private static String spell(byte[] token) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
     }
 
     /** Verifies the token; if it is valid, resets its idle timeout. */
     public synchronized Reading read(String token, Access access) {
+        if (isOwnerSecret(token)) {
+            return new Reading.Valid(Caller.OWNER);
+        }
         if (revoked.containsKey(token)) {
             return new Reading.Ended();
         }

@@ -123,11 +123,6 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout);
     }
 
-    /** The same connection, authenticated by password. Has no effect while access control is off. */
-    public ClusterConnection as(String user, String password) {
-        return logIn(user, password).map(this::with).orElse(this);
-    }
-
     /** Returns a login token; none while access control is off. */
     public Optional<String> logIn(String user, String password) {
         AuthenticateRequest login = AuthenticateRequest.newBuilder()

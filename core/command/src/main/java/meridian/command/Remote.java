@@ -28,6 +28,9 @@ public interface Remote {
     /** A token for other protocols: from a new login of the configured user, or from the environment. */
     Optional<String> token();
 
+    /** The owner's secret of the node that {@link #with} connects to, if it runs on this machine and this user may read it. */
+    Optional<String> ownerSecret();
+
     /** Prompts only once, however often the command connects. */
     String password(String user);
 

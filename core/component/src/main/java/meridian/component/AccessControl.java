@@ -66,7 +66,7 @@ public final class AccessControl {
     }
 
     /**
-     * While access control is off, every login succeeds and proves nothing: the result is {@link Caller#ANONYMOUS}.
+     * While access control is off, every login succeeds and proves nothing: the result is {@link Caller#ANONYMOUS}, or {@link Caller#OWNER} for the owner's secret.
      *
      * @param name may be empty if the secret is a token
      * @param secret a password or a token
@@ -89,6 +89,11 @@ public final class AccessControl {
         return ApiTokens.read(apiToken, access, clock) instanceof Tokens.Reading.Valid(Caller caller)
                 ? access.user(Caller.nameOf(caller))
                 : Optional.empty();
+    }
+
+    /** Whether it is the owner's secret of this node. Never blocks. */
+    public boolean isOwnerSecret(String text) {
+        return store.isOwnerSecret(text);
     }
 
     /** Revokes a login token on this node. Returns whether it was a login token. */

@@ -11,16 +11,21 @@ public record Callers(Accounts accounts) {
     /**
      * Refused if the token is invalid; usually completes immediately.
      *
-     * @param certified the name in the client certificate, if any; a token takes precedence
+     * @param certified the name in the client certificate, if any; a user's token takes precedence, the owner's secret does not
      * @param otherwise the caller to use without credentials
      */
     public CompletableFuture<Reply<Caller>> identify(
             Optional<String> token, Optional<String> certified, Caller otherwise) {
+        Optional<Caller> byCertificate = certified.map(Caller.Certified::new);
+        Caller known = byCertificate.orElse(otherwise);
         if (token.isPresent()) {
             return accounts.identify(token.get())
-                    .thenApply(reply -> reply.map(caller -> caller.equals(Caller.ANONYMOUS) ? otherwise : caller));
+                    .thenApply(reply -> reply.map(caller -> caller.equals(Caller.ANONYMOUS)
+                            ? known
+                            : byCertificate
+                                    .filter(_ -> caller.equals(Caller.OWNER))
+                                    .orElse(caller)));
         }
-        Caller known = certified.<Caller>map(Caller.Certified::new).orElse(otherwise);
         return CompletableFuture.completedFuture(new Reply.Done<>(known, Reply.Header.NONE));
     }
 }

@@ -104,6 +104,8 @@ public final class HttpException extends RuntimeException {
             case LOCKED_OUT ->
                 new HttpException(TOO_MANY, "Too many logins from your address failed: wait a minute and try again.");
             case PERMISSION_DENIED -> new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow this.");
+            case OWNER_REQUIRED ->
+                new HttpException(AdminResponse.FORBIDDEN, "This requires " + AccessProblem.OWNERS_SECRET);
             default -> new HttpException(AdminResponse.BAD_REQUEST, "Refused: " + problem);
         };
     }

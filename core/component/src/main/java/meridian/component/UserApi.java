@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.access.Access;
+import meridian.access.AccessProblem;
 import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
@@ -141,12 +142,23 @@ public final class UserApi {
                 : Optional.of("Permission denied: a role must grant " + Formats.list(missing) + ".");
     }
 
+    /**
+     * The message for {@link Authorizer#owner}.
+     *
+     * @param subject a singular noun phrase, such as "the process driver"
+     */
+    public static Optional<String> ownerDenial(Authorizer user, String subject) {
+        return user.owner()
+                .map(problem -> "Permission denied: " + subject + " requires "
+                        + (problem == AccessProblem.OWNER_REQUIRED ? AccessProblem.OWNERS_SECRET : "the root role."));
+    }
+
     private static Permission covering(Permission one, Permission other) {
         Action both = one.action() == Action.ADMIN || other.action() == Action.ADMIN ? Action.ADMIN : Action.READ_WRITE;
         return one.action() == other.action() ? one : new Permission(one.kind(), both, one.name(), one.end());
     }
 
-    /** The caller for what a user has left behind. Without access control every client could have become root. */
+    /** The caller for what a user has left behind. Without access control it was permitted when it was created. */
     public static Caller callerOf(String owner) {
         return new Caller.Certified(owner.isEmpty() ? Access.ROOT : owner);
     }

@@ -208,9 +208,9 @@ public final class DataFolder implements AutoCloseable {
         return path.resolve(LOG);
     }
 
-    /** Publishes the node's client URL to other local processes. */
-    void announce(String clientUrl) {
-        lock.announce(clientUrl);
+    /** Publishes the node's client URL and the owner's secret to the other processes of its user. */
+    void announce(String clientUrl, String ownerSecret) {
+        lock.announce(clientUrl, ownerSecret);
     }
 
     @Override

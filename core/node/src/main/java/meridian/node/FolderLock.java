@@ -7,17 +7,22 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Exclusive lock on a data folder. The operating system releases it when the process exits for any reason; the {@code
+ * Exclusive lock on a data folder, in a file that also tells the node's user how to reach it. The operating system releases it when the process exits for any reason; the {@code
  * Disk} port has no such concept, so this class opens its file itself.
  */
 public final class FolderLock implements AutoCloseable {
@@ -34,12 +39,15 @@ public final class FolderLock implements AutoCloseable {
      *
      * @param pid the process
      * @param clientUrl its client URL, once it serves
+     * @param ownerSecret once it serves; each start has a new one, so a program that takes the port of a stopped node learns nothing
      */
-    public record Holder(long pid, Optional<String> clientUrl) {
+    public record Holder(long pid, Optional<String> clientUrl, Optional<String> ownerSecret) {
         private static Holder parse(String text) {
             List<String> lines = text.lines().toList();
             return new Holder(
-                    Long.parseLong(lines.getFirst()), lines.stream().skip(1).findFirst());
+                    Long.parseLong(lines.getFirst()),
+                    lines.stream().skip(1).findFirst(),
+                    lines.stream().skip(2).findFirst());
         }
     }
 
@@ -60,23 +68,40 @@ public final class FolderLock implements AutoCloseable {
         }
     }
 
-    /** Owner-only, because any user who can read the file can lock it and keep the node from starting. */
+    /** Owner-only from its creation: any user who has opened the file can read the secret, and keep the node from starting. */
     private static FileChannel open(Path file) throws IOException {
-        FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view != null) {
-            view.setPermissions(PosixFilePermissions.fromString("rw-------"));
+        Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
+            return FileChannel.open(file, options);
         }
+        Set<PosixFilePermission> ownerOnly = PosixFilePermissions.fromString("rw-------");
+        FileChannel channel = FileChannel.open(file, options, PosixFilePermissions.asFileAttribute(ownerOnly));
+        Files.setPosixFilePermissions(file, ownerOnly);
         return channel;
     }
 
-    /** Publishes this process's client URL to other local processes. */
-    void announce(String clientUrl) {
+    /** Publishes this process's client URL and the owner's secret to the other processes of its user. */
+    void announce(String clientUrl, String ownerSecret) {
         try {
-            write(clientUrl + "\n");
+            write(clientUrl + "\n" + ownerSecret + "\n");
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write to the lock of the data folder: " + e.getMessage(), e);
         }
+    }
+
+    /** The folders with this prefix that belong to this process's user, in a folder that all users may write. */
+    public static List<Path> ownFolders(Path parent, String prefix) {
+        List<Path> own = new ArrayList<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, prefix + "*")) {
+            for (Path each : all) {
+                if (Files.getOwner(each, LinkOption.NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"))) {
+                    own.add(each);
+                }
+            }
+        } catch (IOException _) {
+            // A folder was deleted meanwhile, or the parent cannot be listed.
+        }
+        return own;
     }
 
     private void write(String line) throws IOException {

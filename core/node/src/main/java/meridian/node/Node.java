@@ -177,6 +177,7 @@ public final class Node implements AutoCloseable {
         context.offer(DiskAlarm.class, diskAlarm);
         startComponents(true);
         ReplicatedStore store = openStore(folder, transport, context.ports());
+        String ownerSecret = store.control().issueOwnerSecret();
         context.offer(GroupControl.class, store.control());
         store.control().onRoleChange(context.use(JobScheduler.class)::roleChanged);
         context.offer(RaftConfig.class, raftConfig(folder));
@@ -251,7 +252,7 @@ public final class Node implements AutoCloseable {
                 config.node().id(),
                 config.client().listen(),
                 config.metrics().listen());
-        folder.announce(config.client().url());
+        folder.announce(config.client().url(), ownerSecret);
     }
 
     private void offerDataProtection(NodeContext context, Encryption encryption) throws InterruptedException {

@@ -76,10 +76,11 @@ class DataFolderTest {
     void a_folder_in_use_is_refused_with_the_process_that_uses_it() {
         long self = ProcessHandle.current().pid();
         try (DataFolder data = open("meridian", N1)) {
-            assertThat(FolderLock.holder(folder)).contains(new FolderLock.Holder(self, Optional.empty()));
-            data.announce("http://127.0.0.1:1");
             assertThat(FolderLock.holder(folder))
-                    .contains(new FolderLock.Holder(self, Optional.of("http://127.0.0.1:1")));
+                    .contains(new FolderLock.Holder(self, Optional.empty(), Optional.empty()));
+            data.announce("http://127.0.0.1:1", "secret");
+            assertThat(FolderLock.holder(folder))
+                    .contains(new FolderLock.Holder(self, Optional.of("http://127.0.0.1:1"), Optional.of("secret")));
             assertThatThrownBy(() -> open("meridian", N1))
                     .isInstanceOf(Refusal.class)
                     .hasMessageContainingAll("in use", "process " + self);

@@ -113,6 +113,15 @@ public final class GroupControl {
         return engine.logins.tokens().revoke(token, access());
     }
 
+    /** Creates this node's owner's secret. From then on, changes of users and roles require it while access control is off. */
+    public String issueOwnerSecret() {
+        return engine.logins.tokens().issueOwnerSecret();
+    }
+
+    public boolean isOwnerSecret(String text) {
+        return engine.logins.tokens().isOwnerSecret(text);
+    }
+
     /** Makes this store use another's record of login tokens, so that a logout applies to both. */
     public void shareTokensOf(GroupControl other) {
         engine.logins.useTokens(other.engine.logins.tokens());

@@ -87,7 +87,10 @@ final class Logins implements AutoCloseable {
 
     private CompletableFuture<Reply<String>> login(Access access, Reply.Header header, Attempt attempt) {
         if (!access.enabled()) {
-            return refused(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
+            // For clients that only know passwords, the owner's secret is its own login token.
+            return tokens.isOwnerSecret(attempt.password)
+                    ? CompletableFuture.completedFuture(new Reply.Done<>(attempt.password, header))
+                    : refused(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
         }
         // For clients that only know passwords. The API token is its own login token, and so stays revocable.
         if (apiTokens.read(attempt.password, access) instanceof Tokens.Reading.Valid(Caller caller)

@@ -38,7 +38,10 @@ final class ReplicatedAccounts implements Accounts {
 
     @Override
     public CompletableFuture<Reply<Long>> change(AccessChange change) {
-        return store.changeAccess(change);
+        // Checked before the log, which does not record whether the caller had the owner's secret.
+        return logins.tokens().hasOwnerSecret()
+                ? store.ifAllowed(authorizer -> authorizer.changeAsOwner(change), () -> store.changeAccess(change))
+                : store.changeAccess(change);
     }
 
     @Override

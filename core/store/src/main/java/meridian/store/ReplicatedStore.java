@@ -289,7 +289,10 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public StateMachine.Snapshot snapshot() {
-        require(StoreAuthorizer::admin);
+        // The hashes of the users' tokens are enough to sign S3 requests.
+        boolean hasCredentials = engine.logins.tokens().hasOwnerSecret()
+                && !engine.machine.access().users().isEmpty();
+        require(hasCredentials ? StoreAuthorizer::owner : StoreAuthorizer::admin);
         return engine.machine.snapshot();
     }
 

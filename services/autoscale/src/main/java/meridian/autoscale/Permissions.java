@@ -28,23 +28,17 @@ final class Permissions {
                         + " Another user can take it over with `meridian scale apply`.");
     }
 
-    /** Even the user's own account needs root, or a token that expires would yield one that does not. */
+    /** A process can read the node's keys, or the tokens of the other instances. */
     static Optional<String> denial(Authorizer user, Target target) {
-        boolean hasAccount = target.workload() instanceof ProcessSpec process && process.account() != null;
         return UserApi.denial(user, of(target))
-                .or(() -> user.admin()
-                        .filter(_ -> hasAccount)
-                        .map(_ -> "Permission denied: process.account requires the root role."));
+                .or(() -> UserApi.ownerDenial(user, "the process driver")
+                        .filter(_ -> target.workload() instanceof ProcessSpec));
     }
 
     static List<Permission> of(Target target) {
         Stream<Permission> driver =
                 switch (target.workload()) {
-                    case ProcessSpec process ->
-                        Stream.concat(
-                                Stream.of(on(SCALE, Action.ADMIN, target.name())),
-                                Stream.of(on("service", Action.WRITE, process.service()))
-                                        .filter(_ -> process.listens()));
+                    case ProcessSpec _ -> Stream.empty();
                     case Workload.Kubernetes workload -> Stream.of(on(ENDPOINT, Action.WRITE, workload.endpoint()));
                     case Workload.Webhook webhook -> Stream.of(on(ENDPOINT, Action.WRITE, webhook.endpoint()));
                     case Workload.Pipeline pipeline -> Stream.of(on("flow", Action.READ_WRITE, pipeline.name()));

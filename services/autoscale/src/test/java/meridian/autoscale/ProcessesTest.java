@@ -143,14 +143,11 @@ class ProcessesTest {
     }
 
     @Test
-    void only_root_gives_instances_an_account() {
-        Path file = scale.file("max: 1", shell("exec sleep 600", "health: none, account: anna"));
-        commands.enableAccessControl("admin shop --on scale");
-        try {
-            assertThat(commands.fails("scale apply --user anna " + file)).contains("requires the root role");
-        } finally {
-            commands.disableAccessControl();
-        }
+    void without_access_control_the_process_driver_needs_the_owners_secret() {
+        Path file = scale.file("max: 1", shell("exec sleep 600", "health: none"));
+
+        assertThat(ClusterCommands.failsWithoutSecret(scale.cluster, "scale apply " + file))
+                .contains("owner's secret");
     }
 
     @Test
@@ -201,11 +198,11 @@ class ProcessesTest {
     }
 
     @Test
-    void the_process_driver_needs_the_admin_permission() {
+    void the_process_driver_needs_the_root_role() {
         String apply = "scale apply --user anna " + scale.file("max: 1", shell("exec sleep 600", "health: tcp"));
-        commands.enableAccessControl("readwrite shop --on scale");
+        commands.enableAccessControl("admin shop --on scale", "write shop --on service");
         try {
-            assertThat(commands.fails(apply)).contains("`admin shop --on scale`", "`write shop --on service`");
+            assertThat(commands.fails(apply)).contains("requires the root role");
         } finally {
             commands.disableAccessControl();
         }

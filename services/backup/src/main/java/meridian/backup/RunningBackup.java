@@ -33,7 +33,11 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         this.schedule = new BackupSchedule(node, state, runner, () -> config);
         this.api = new UserApi(node);
         api.audited(BackupApi.START, forRoot(full -> begin(full ? Task.Kind.FULL_BACKUP : Task.Kind.BACKUP, null)));
-        api.audited(BackupApi.RESTORE, forRoot(item -> begin(Task.Kind.RESTORE_ITEM, item)));
+        api.audited(BackupApi.RESTORE, (request, item) -> {
+            // It can create the system bucket, whose objects workers and databases execute.
+            request.require("", UserApi.ownerDenial(request.user(), "a restore"));
+            return begin(Task.Kind.RESTORE_ITEM, item);
+        });
         api.audited(BackupApi.CANCEL, forRoot(_ -> cancel()));
         api.local(BackupApi.STATUS, forRoot(_ -> report()));
         node.metrics()

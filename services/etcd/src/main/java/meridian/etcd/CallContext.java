@@ -72,7 +72,7 @@ public final class CallContext {
             case Caller.User user -> user.name();
             case Caller.Token(String user, String _) -> user;
             case Caller.Certified(String name) -> name;
-            case Caller.Anonymous(), Caller.Unauthenticated(), Caller.Node() -> "";
+            case Caller.Owner(), Caller.Anonymous(), Caller.Unauthenticated(), Caller.Node() -> "";
         };
     }
 

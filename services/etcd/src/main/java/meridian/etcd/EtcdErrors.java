@@ -94,6 +94,10 @@ public final class EtcdErrors {
     static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
     static final Status PERMISSION_DENIED = Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
 
+    /** Meridian's own: etcd runs no code for its clients. */
+    static final Status OWNER_REQUIRED =
+            Status.PERMISSION_DENIED.withDescription("meridian: this requires " + AccessProblem.OWNERS_SECRET);
+
     /** Meridian's own: etcd does not throttle logins. */
     static final Status LOCKED_OUT = Status.RESOURCE_EXHAUSTED.withDescription(
             "meridian: too many failed logins from your address: wait a minute and try again");
@@ -122,7 +126,12 @@ public final class EtcdErrors {
             "meridian: not all members support this yet: upgrade all of them, then run meridian upgrade finish");
 
     private static final Set<String> REFUSALS = Set.of(
-            text(USER_NAME_EMPTY), text(INVALID_TOKEN), text(PERMISSION_DENIED), text(LOGIN_FAILED), text(LOCKED_OUT));
+            text(USER_NAME_EMPTY),
+            text(INVALID_TOKEN),
+            text(PERMISSION_DENIED),
+            text(LOGIN_FAILED),
+            text(LOCKED_OUT),
+            text(OWNER_REQUIRED));
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdErrors.class);
 
@@ -161,6 +170,7 @@ public final class EtcdErrors {
             case PERMISSION_DENIED -> PERMISSION_DENIED;
             case LOGIN_FAILED -> LOGIN_FAILED;
             case LOCKED_OUT -> LOCKED_OUT;
+            case OWNER_REQUIRED -> OWNER_REQUIRED;
             case NOT_ENABLED -> AUTH_NOT_ENABLED;
             case ROOT_USER_MISSING -> ROOT_USER_MISSING;
             case ROOT_ROLE_MISSING -> ROOT_ROLE_MISSING;

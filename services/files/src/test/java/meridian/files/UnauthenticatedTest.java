@@ -115,6 +115,16 @@ class UnauthenticatedTest extends WithFiles {
                 .isEqualTo("200");
     }
 
+    @Test
+    void the_default_key_cannot_write_to_the_system_bucket() throws IOException {
+        String rest = "Origin: http://localhost:3000\r\nContent-Length: 0\r\n\r\n";
+
+        for (String key : List.of("", "flow/checkpoint")) {
+            assertThat(status(files, presigned("PUT", new ObjectName("meridian-system", key), Map.of(), 0) + rest))
+                    .isEqualTo("403");
+        }
+    }
+
     private static String presigned(String method, ObjectName name, Map<String, String> query, int secondsAgo) {
         return presigned("localhost", method, name, query, secondsAgo);
     }

@@ -96,7 +96,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
 
     /** A connection reaches any address, and its driver's properties can name files and classes. */
     private JsonRow<Connection> connection(UserApi.Request request, String name) {
-        request.require(name, request.user().admin().map(_ -> "Permission denied: connections are changed by root."));
+        request.require(name, UserApi.ownerDenial(request.user(), "changing a connection"));
         return state.connection(Syntax.NAME.parser().apply(name));
     }
 

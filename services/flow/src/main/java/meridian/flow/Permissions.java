@@ -83,8 +83,8 @@ final class Permissions {
 
     /** Why this user may not run the pipeline. */
     static Optional<String> denial(Authorizer user, Pipeline pipeline, String cluster) {
-        if (!pipeline.functions().isEmpty() && !user.isUnlimited()) {
-            return Optional.of("Permission denied: Java functions need the root role.");
+        if (!pipeline.functions().isEmpty() && user.owner().isPresent()) {
+            return UserApi.ownerDenial(user, "a Java function");
         }
         List<Permission> needed = new ArrayList<>(List.of(on(FLOW, Action.ADMIN, pipeline.name())));
         of(pipeline).forEach(need -> needed.add(need.permission));

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.access.AccessKey;
 import meridian.testcluster.Http;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -113,11 +115,20 @@ class ExternalClusterTest {
 
     private void startFlink(String settings) throws IOException {
         Path home = flow.cluster.home();
+        Stream.of(
+                        "user add flink",
+                        "role add flink",
+                        "user grant flink flink",
+                        "role grant flink readwrite meridian-system/flow/ --prefix --on system-files")
+                .forEach(flow.commands::done);
+        AccessKey key =
+                AccessKey.of(flow.commands.done("token create --user flink").strip());
         Files.writeString(
-                home.resolve("config.yaml"), """
+                home.resolve("config.yaml"),
+                """
             rest: {address: 127.0.0.1, bind-address: 127.0.0.1, port: %d}
             jobmanager: {bind-host: 127.0.0.1, rpc: {address: 127.0.0.1, port: %d}}
-            s3: {endpoint: "http://127.0.0.1:%d", region: us-east-1, path-style-access: true, access-key: meridian, secret-key: meridian}
+            s3: {endpoint: "http://127.0.0.1:%d", region: us-east-1, path-style-access: true, access-key: "%s", secret-key: "%s"}
             heartbeat.interval: 1s
             taskmanager:
               host: 127.0.0.1
@@ -125,7 +136,7 @@ class ExternalClusterTest {
               cpu.cores: 1
               memory: {task.heap.size: 256m, task.off-heap.size: 0m, managed.size: 256m, network.min: 64m, network.max: 64m, jvm-metaspace.size: 256m,
                 framework.heap.size: 128m, framework.off-heap.size: 128m, jvm-overhead.min: 192m, jvm-overhead.max: 192m}
-            """.formatted(port, port + 1, flow.cluster.port(0, "files")) + settings);
+            """.formatted(port, port + 1, flow.cluster.port(0, "files"), key.id(), key.secret()) + settings);
         start(JOB_MANAGER);
         start("taskexecutor.TaskManagerRunner");
     }

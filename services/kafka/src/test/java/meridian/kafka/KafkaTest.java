@@ -35,12 +35,15 @@ import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.Errors;
@@ -382,6 +385,21 @@ class KafkaTest {
                     .extracting(config ->
                             config.get("sasl.mechanism.inter.broker.protocol").value())
                     .isEqualTo("SCRAM-SHA-256");
+        }
+    }
+
+    /** Some of them name files or classes. */
+    @Test
+    void without_a_login_the_brokers_settings_cannot_be_changed() {
+        try (Admin admin = Admin.create(anonymous())) {
+            AlterConfigOp change =
+                    new AlterConfigOp(new ConfigEntry("log.cleaner.threads", "1"), AlterConfigOp.OpType.SET);
+
+            assertThatThrownBy(() -> admin.incrementalAlterConfigs(
+                                    Map.of(new ConfigResource(ConfigResource.Type.BROKER, "1"), List.of(change)))
+                            .all()
+                            .get())
+                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
         }
     }
 

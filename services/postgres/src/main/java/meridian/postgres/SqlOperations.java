@@ -152,8 +152,8 @@ final class SqlOperations {
 
     private boolean set(UserApi.Request request, SqlApi.Change change) {
         change.parameters()
-                .forEach((name, value) ->
-                        Parameters.requireAllowed(name, value, request.user().isUnlimited()));
+                .forEach((name, value) -> Parameters.requireAllowed(
+                        name, value, UserApi.ownerDenial(request.user(), "parameter " + name)));
         catalog.update(change.name(), database -> {
             Spec spec = changed(database.spec(), change);
             Database next = database.with(

@@ -63,8 +63,17 @@ final class Databases implements AutoCloseable {
         return query(port(node), "shop", "any", sql);
     }
 
+    /** While access control is off. */
+    String asSuperuser(int node, boolean readOnly, String sql) {
+        return query(port(node) + (readOnly ? 1 : 0), "shop", "root", cluster.ownerSecret(node), sql);
+    }
+
     static String query(int port, String database, String user, String sql) {
-        try (Connection connection = connect(port, database, user, "secret")) {
+        return query(port, database, user, "secret", sql);
+    }
+
+    private static String query(int port, String database, String user, String password, String sql) {
+        try (Connection connection = connect(port, database, user, password)) {
             return query(connection, sql);
         } catch (SQLException e) {
             throw new IllegalStateException(e);

@@ -51,7 +51,7 @@ class FailoverTest {
     }
 
     private String readOnly(int node, String sql) {
-        return Databases.query(shop.port(node) + 1, "shop", "root", sql);
+        return shop.asSuperuser(node, true, sql);
     }
 
     private void loseDisk(int node) {
@@ -77,6 +77,15 @@ class FailoverTest {
     }
 
     @Test
+    void without_access_control_a_superuser_needs_the_owners_secret() {
+        assertThatThrownBy(() ->
+                        Databases.connect(shop.port(0), "shop", "root", "guess").close())
+                .hasMessageContaining("owner's secret");
+        assertThat(ClusterCommands.failsWithoutSecret(shop.cluster, "sql set shop session_preload_libraries=plpgsql"))
+                .contains("owner's secret");
+    }
+
+    @Test
     void a_switchover_closes_connections_and_moves_the_home() throws SQLException {
         try (Connection old = shop.open(standby)) {
             assertThat(commands.done("sql switchover shop --to n" + (standby + 1)))
@@ -92,7 +101,7 @@ class FailoverTest {
     void a_crashed_server_is_replaced_in_a_new_epoch() {
         long epoch = shop.health(0).database().topology().epoch();
 
-        assertThatThrownBy(() -> Databases.query(shop.port(0), "shop", "root", "COPY t TO PROGRAM 'kill -9 $PPID'"))
+        assertThatThrownBy(() -> shop.asSuperuser(0, false, "COPY t TO PROGRAM 'kill -9 $PPID'"))
                 .hasMessageContaining("I/O error");
 
         await(true, () -> shop.health(0).database().topology().epoch() > epoch);
@@ -101,11 +110,7 @@ class FailoverTest {
 
     @Test
     void a_hung_postmaster_is_replaced() {
-        Databases.query(
-                shop.port(0),
-                "shop",
-                "root",
-                "COPY (SELECT WHERE false) TO PROGRAM 'kill -STOP $(head -n 1 postmaster.pid)'");
+        shop.asSuperuser(0, false, "COPY (SELECT WHERE false) TO PROGRAM 'kill -STOP $(head -n 1 postmaster.pid)'");
 
         shop.awaitFailover(primary);
 
@@ -169,13 +174,8 @@ class FailoverTest {
         shop.cluster.stop(standby);
         String segment = shop.query(primary, "SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
         await("", () -> {
-            Databases.query(
-                    shop.port(primary), "shop", "root", "UPDATE t SET n = 1; SELECT pg_switch_wal(); CHECKPOINT");
-            return Databases.query(
-                    shop.port(primary),
-                    "shop",
-                    "root",
-                    "SELECT name FROM pg_ls_waldir() WHERE name = '" + segment + "'");
+            shop.asSuperuser(primary, false, "UPDATE t SET n = 1; SELECT pg_switch_wal(); CHECKPOINT");
+            return shop.asSuperuser(primary, false, "SELECT name FROM pg_ls_waldir() WHERE name = '" + segment + "'");
         });
         shop.cluster.start();
         commands.done("sql set shop max_slot_wal_keep_size= wal_keep_size=");

@@ -39,7 +39,7 @@ class ChecksTest {
             .settings("registry: {checks: {scripts: true}}")
             .start();
 
-    private final Consul consul = new Consul(cluster, 0);
+    private final Consul consul = new Consul(cluster, 0).with(cluster.ownerSecret(0));
     private final HttpServer web = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
     ChecksTest() throws IOException {
@@ -174,6 +174,13 @@ class ChecksTest {
     void a_script_reports_by_its_exit_code() {
         register("script", "'Args':['sh','-c','echo low; exit 1']");
         consul.awaitCheck("script", "^warning low");
+    }
+
+    @Test
+    void a_script_needs_the_owners_secret() {
+        assertThat(consul.with("guess")
+                        .status("PUT agent/service/register {'Name':'x','Check':{'Args':['true'],'Interval':'1h'}}"))
+                .isEqualTo(403);
     }
 
     @Test

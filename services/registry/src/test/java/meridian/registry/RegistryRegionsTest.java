@@ -172,7 +172,8 @@ class RegistryRegionsTest {
                             "'Name':'moving','Address':'127.0.0.1','Check':{'TCP':'127.0.0.1:%d','Interval':'1s','Status':'passing'}",
                             service.getLocalPort());
             String session = at(1).put("session/create", "").path("ID").asText();
-            at(1).register("'Name':'bound','Check':{'Args':['true'],'Interval':'1s','Status':'passing'}");
+            at(1).with(cluster.ownerSecret(1))
+                    .register("'Name':'bound','Check':{'Args':['true'],'Interval':'1s','Status':'passing'}");
             cluster.stop(1);
             at(0).awaitCheck("bound", "^critical .*machine of n2");
             await(1, () -> at(0).get("health/service/etcd?passing").size());

@@ -21,6 +21,11 @@ public interface ColdStartSuite extends Suite {
 
     Window measureFill(List<Address> endpoints);
 
+    /** For a suite that needs more of the system than its endpoints. */
+    default Window measureFill(RunningSystem system) {
+        return measureFill(system.endpoints());
+    }
+
     List<Workload> coldWorkloads();
 
     @Override

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.base.Address;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
@@ -169,6 +170,13 @@ public final class MeridianSystem implements SystemUnderTest {
         @Override
         public List<Address> endpoints() {
             return endpoints;
+        }
+
+        @Override
+        public Optional<String> ownerSecret() {
+            Path output = folder.resolve("secret.txt");
+            run(output, COMMAND_WAIT_MAX, "access", "secret", "--data=" + data);
+            return Optional.of(read(output).strip());
         }
 
         @Override

@@ -1,6 +1,7 @@
 package meridian.bench;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Address;
 
@@ -8,6 +9,11 @@ import meridian.base.Address;
 public interface RunningSystem extends AutoCloseable {
     /** Where its nodes listen, or will listen, for clients. */
     List<Address> endpoints();
+
+    /** The token with which the first node lets a client create users, if it needs one. */
+    default Optional<String> ownerSecret() {
+        return Optional.empty();
+    }
 
     /** Fails with details if a process has exited unexpectedly. */
     void requireAlive();

@@ -88,7 +88,7 @@ final class SystemRound {
         List<Workload> all = workloads.isEmpty() ? cold : workloads;
         List<Sample> samples = new ArrayList<>();
         if (!all.isEmpty() || isWanted(ColdStartSuite.FILL)) {
-            samples.add(sample(ColdStartSuite.FILL, () -> suite.measureFill(running.endpoints())));
+            samples.add(sample(ColdStartSuite.FILL, () -> suite.measureFill(running)));
         }
         if (!all.isEmpty() && firstLoad.isPositive()) {
             samples.add(sample(ColdStartSuite.FIRST_LOAD, () -> {

@@ -76,16 +76,16 @@ final class AttackRun implements AutoCloseable {
         }
         cluster.start();
         NodeProcess first = cluster.nodes().getFirst();
-        LegitimateClient.addRoot(first.place().client());
+        LegitimateClient.addRoot(first.place().endpoint());
         Map<NodeProcess, StoreClient> clients = new LinkedHashMap<>();
         cluster.nodes()
                 .forEach(node -> clients.put(node, new StoreClient(node.place().endpoint())));
-        Channel channel = Objects.requireNonNull(clients.get(first)).channel();
+        Channel channel = Objects.requireNonNull(clients.get(first)).asOwner(first.place().endpoint());
         String rootToken = AccessGrpc.newBlockingStub(channel)
                 .createToken(CreateTokenRequest.newBuilder().setUser("root").build())
                 .getSecret();
         List<Attacker> attackers = Attacker.createAll(channel);
-        LegitimateClient.enableAccessControl(first.place().client());
+        LegitimateClient.enableAccessControl(first.place().endpoint());
         Map<NodeProcess, Target> targets = new LinkedHashMap<>();
         gateways.forEach((node, gateway) -> targets.put(
                 node,

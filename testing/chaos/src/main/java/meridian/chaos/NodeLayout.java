@@ -96,7 +96,7 @@ public record NodeLayout(
     public Endpoint endpoint() {
         Map<String, Address> all = new HashMap<>(ports);
         all.put("metrics", metrics);
-        return new Endpoint(id, client, Map.copyOf(all), certificates, "");
+        return new Endpoint(id, client, Map.copyOf(all), certificates, data(), "");
     }
 
     public Address port(String component) {

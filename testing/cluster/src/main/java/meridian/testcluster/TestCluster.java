@@ -35,6 +35,7 @@ import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
+import meridian.node.FolderLock;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -142,6 +143,13 @@ public final class TestCluster implements AutoCloseable {
 
     public Path dataFolder(int node) {
         return home.resolve(DATA).resolve("n" + (node + 1));
+    }
+
+    /** Changes when the node restarts. */
+    public String ownerSecret(int node) {
+        return FolderLock.holder(dataFolder(node))
+                .flatMap(FolderLock.Holder::ownerSecret)
+                .orElseThrow();
     }
 
     /** The files below {@link #home} that contain an ASCII text. Stop the nodes first. */

@@ -65,6 +65,12 @@ public final class ClusterCommands {
         return fails(List.of(words(line)));
     }
 
+    /** As above, for another user of the machine, who reaches the first node but cannot read the cluster's folder. */
+    public static String failsWithoutSecret(TestCluster cluster, String line) {
+        return new ClusterCommands(cluster.home().resolve("other-user"), cluster.components())
+                .fails(line + " --endpoints 127.0.0.1:" + cluster.port(0, "client"));
+    }
+
     /** As above, with words that may contain spaces. */
     public String fails(List<String> words) {
         String line = String.join(" ", words);

@@ -24,6 +24,8 @@ import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.cli.ConfigProblems;
 import meridian.cli.local.Installation;
+import meridian.cli.local.LocalCluster;
+import meridian.cli.local.OwnerSecret;
 import meridian.command.Failure;
 import meridian.command.Screen;
 import meridian.component.ClientProtocol;
@@ -166,7 +168,8 @@ public final class DevCommand implements Callable<Integer> {
         Path folder = data == null
                 ? Path.of(
                         System.getProperty("java.io.tmpdir"),
-                        "meridian-dev-" + Long.toHexString(Machine.randomness().nextLong()))
+                        OwnerSecret.DEV_PREFIX
+                                + Long.toHexString(Machine.randomness().nextLong()))
                 : data.toAbsolutePath().normalize();
         CountDownLatch cleaned = new CountDownLatch(1);
         // After a signal the process exits as soon as its shutdown hooks have returned.
@@ -332,6 +335,7 @@ public final class DevCommand implements Callable<Integer> {
         disk.hide(temporary);
         disk.replace(plan.file(), yaml.getBytes(StandardCharsets.UTF_8));
         disk.hide(plan.file());
+        LocalCluster.createSecret(plan.folder(), disk);
         // For the native libraries that this process and its children unpack.
         System.setProperty("java.io.tmpdir", temporary.toString());
         node.openPorts()

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import meridian.base.Address;
 import meridian.cli.local.Installation;
+import meridian.cli.local.NodeFile;
 import meridian.command.Json;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
@@ -66,7 +67,9 @@ record DevPlan(
                 .put("peer", peer.toString())
                 .put("client", "http://" + advertised(client))
                 .put("metrics", "http://" + admin.connectable());
-        file.putObject("peer").put("listen", peer.toString());
+        file.putObject("peer")
+                .put("listen", peer.toString())
+                .put("secret-file", NodeFile.secret(folder).toString());
         file.putObject("client").put("listen", client.toString());
         file.putObject("metrics").put("listen", admin.toString());
         file.putObject("raft")

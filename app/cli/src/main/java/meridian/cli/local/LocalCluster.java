@@ -54,12 +54,18 @@ public final class LocalCluster {
      * configuration files instead would take longer than most commands run.
      */
     public static List<String> clientUrls(Path folder, Disk disk) {
+        return dataFolders(folder, disk).stream()
+                .flatMap(data -> FolderLock.holder(data).stream())
+                .flatMap(holder -> holder.clientUrl().stream())
+                .toList();
+    }
+
+    /** Where the nodes of a folder have their data, if {@code up} wrote their files. */
+    public static List<Path> dataFolders(Path folder, Disk disk) {
         return disk.list(folder).stream()
                 .map(Path::toString)
                 .filter(file -> file.endsWith(SUFFIX))
                 .map(file -> Path.of(file.substring(0, file.length() - SUFFIX.length())))
-                .flatMap(data -> FolderLock.holder(data).stream())
-                .flatMap(holder -> holder.clientUrl().stream())
                 .toList();
     }
 
@@ -203,7 +209,7 @@ public final class LocalCluster {
      * Creates the peer secret, which keeps other local users from impersonating a node. Its folder is made owner-only
      * first.
      */
-    private static void createSecret(Path folder, Disk disk) {
+    public static void createSecret(Path folder, Disk disk) {
         Path file = NodeFile.secret(folder);
         Path hidden = file.resolveSibling("");
         disk.createFolders(hidden);

@@ -99,7 +99,7 @@ public record NodeFile(String id, String yaml) {
     }
 
     /** The path of the shared peer secret of the cluster in this folder. */
-    static Path secret(Path folder) {
+    public static Path secret(Path folder) {
         return folder.resolve("peers").resolve("secret");
     }
 

@@ -56,7 +56,8 @@ public record EnumCodes<E extends Enum<E>>(List<E> inOrder) {
             AccessProblem.INVALID_MANAGEMENT,
             AccessProblem.TOKEN_NOT_FOUND,
             AccessProblem.TOO_MANY_TOKENS,
-            AccessProblem.TOKEN_TITLE_TOO_LONG));
+            AccessProblem.TOKEN_TITLE_TOO_LONG,
+            AccessProblem.OWNER_REQUIRED));
 
     void write(ByteWriter writer, E value) {
         writer.u8(inOrder.indexOf(value));

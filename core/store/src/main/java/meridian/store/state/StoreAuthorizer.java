@@ -159,6 +159,15 @@ public final class StoreAuthorizer {
         return refused(authorizer.admin());
     }
 
+    public Optional<StoreError> owner() {
+        return refused(authorizer.owner());
+    }
+
+    /** While access control is off, whoever may change users and roles could make themselves root. */
+    public Optional<StoreError> changeAsOwner(AccessChange change) {
+        return authorizer.isOpen() ? owner() : refused(authorizer.change(change));
+    }
+
     public Optional<StoreError> viewUser(String name) {
         return refused(authorizer.viewUser(name));
     }

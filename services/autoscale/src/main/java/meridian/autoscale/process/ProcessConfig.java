@@ -22,7 +22,7 @@ public record ProcessConfig(
                         "enabled",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Whether this node runs instances. A user with `admin` on `scale` can then run any command here; while access control is off, every client can."),
+                        "Whether this node runs instances. The root role can then run any command here; while access control is off, that needs the owner's secret."),
                 fields.value("instances-max", Kinds.COUNT, "32", "The maximum instances of all targets on this node."),
                 fields.value("first-port", PORT, "20000", "The lowest port that is assigned to an instance."),
                 fields.value("last-port", PORT, "29999", "The highest one."),

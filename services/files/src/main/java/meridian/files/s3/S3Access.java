@@ -207,7 +207,14 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     }
 
     private static boolean mayAll(Authorizer user, Permission.Action action, ObjectName prefix) {
-        return user.use(kindOf(prefix), action, KeyRange.prefix(Bytes.utf8(prefix.toString())))
+        return may(user, action, prefix, KeyRange.prefix(Bytes.utf8(prefix.toString())));
+    }
+
+    private static boolean may(Authorizer user, Permission.Action action, ObjectName name, KeyRange names) {
+        String kind = kindOf(name);
+        return (kind.equals(KIND) || action == Permission.Action.READ
+                        ? user.use(kind, action, names)
+                        : user.useProtected(kind, action, names))
                 .isEmpty();
     }
 
@@ -216,9 +223,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     }
 
     public boolean may(Caller caller, Permission.Action action, ObjectName name) {
-        return authorizer(caller)
-                .use(kindOf(name), action, Bytes.utf8(name.toString()))
-                .isEmpty();
+        return may(authorizer(caller), action, name, KeyRange.single(Bytes.utf8(name.toString())));
     }
 
     boolean mayCreate(Caller caller, ObjectName name) {

@@ -84,7 +84,10 @@ public final class RoleAuthorizer implements Authorizer {
         Caller caller = caller(context.principal(), context.clientAddress());
         ResourceType type = action.resourcePattern().resourceType();
         String name = action.resourcePattern().name();
-        if (isPublic(context, type, action.operation()) || may(caller, type, action.operation(), name)) {
+        boolean allowed = changesBroker(context, type)
+                ? node.authorizer(caller).owner().isEmpty()
+                : isPublic(context, type, action.operation()) || may(caller, type, action.operation(), name);
+        if (allowed) {
             requireDisk(context, type);
             return AuthorizationResult.ALLOWED;
         }
@@ -99,6 +102,13 @@ public final class RoleAuthorizer implements Authorizer {
                     action.operation() + " is not allowed"));
         }
         return AuthorizationResult.DENIED;
+    }
+
+    /** A broker's settings can name files and classes. */
+    private static boolean changesBroker(AuthorizableRequestContext context, ResourceType type) {
+        return type == ResourceType.CLUSTER
+                && (context.requestType() == ApiKeys.ALTER_CONFIGS.id
+                        || context.requestType() == ApiKeys.INCREMENTAL_ALTER_CONFIGS.id);
     }
 
     /** A principal has only a name. {@link ClientGuard} closes its connection when its login is no longer valid. */

@@ -139,7 +139,14 @@ public final class SqlCommands {
                             remote.tls().filter(_ -> endpoint.tls()),
                             remote.user()
                                     .map(user -> new ClientProtocol.Login(
-                                            user, remote.token().orElse(""))))));
+                                            user,
+                                            remote.token()
+                                                    .or(remote::ownerSecret)
+                                                    .orElse(""))))));
+            // The port asks for it only if psql connects as root while access control is off.
+            if (!psql.environment().containsKey("PGPASSWORD")) {
+                remote.ownerSecret().ifPresent(secret -> psql.environment().put("PGPASSWORD", secret));
+            }
             try {
                 CompletableFuture<Process> exit = psql.start().onExit();
                 // Ctrl-C cancels a query. It also reaches this process, which must keep the terminal until psql exits.

@@ -2,6 +2,7 @@ package meridian.postgres.proxy;
 
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import meridian.access.AccessProblem;
 import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
@@ -30,8 +31,14 @@ record Logins(NodeContext node, PortConfig port) {
     }
 
     boolean needsPassword(Handshake.Hello hello) {
+        Authorizer user = node.access().authorizer(withoutPassword(hello));
         return node.access().state().enabled()
-                && node.access().authorizer(withoutPassword(hello)).login().isPresent();
+                ? user.login().isPresent()
+                : isRoot(hello) && user.owner().isPresent();
+    }
+
+    private static boolean isRoot(Handshake.Hello hello) {
+        return hello.user().equals(Login.ROOT.role());
     }
 
     /** Blocks. */
@@ -55,6 +62,13 @@ record Logins(NodeContext node, PortConfig port) {
                             : SqlState.INVALID_AUTHORIZATION.because(
                                     "clients on other machines have to log in: turn access control on"));
         }
+        if (isRoot(hello)
+                && node.access().authorizer(caller).owner().equals(Optional.of(AccessProblem.OWNER_REQUIRED))) {
+            throw audited(
+                    hello,
+                    SqlState.INVALID_PASSWORD.because("connect as \"" + Login.OPEN.role()
+                            + "\": the password of the superuser \"root\" is " + AccessProblem.OWNERS_SECRET));
+        }
         return caller;
     }
 
@@ -62,9 +76,7 @@ record Logins(NodeContext node, PortConfig port) {
     Login current(Handshake.Hello hello, Caller caller, String database) {
         Authorizer user = node.access().authorizer(caller);
         if (user.isOpen()) {
-            return hello.user().equals(Login.ROOT.role()) && hello.address().isLoopbackAddress()
-                    ? Login.ROOT
-                    : Login.OPEN;
+            return isRoot(hello) && user.owner().isEmpty() ? Login.ROOT : Login.OPEN;
         }
         return Login.of(hello.user(), user, database);
     }

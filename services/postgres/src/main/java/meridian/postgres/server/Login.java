@@ -13,7 +13,7 @@ public record Login(String role, Rights rights) {
     /** The resource kind. */
     public static final String KIND = "database";
 
-    /** For all clients while access control is off, except a local {@code root}. */
+    /** For all clients while access control is off, except {@code root} with the owner's secret. */
     public static final Login OPEN = new Login("meridian", Rights.ADMIN);
 
     public static final Login ROOT = new Login(Access.ROOT, Rights.SUPERUSER);

@@ -1,6 +1,7 @@
 package meridian.postgres.server;
 
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -84,8 +85,12 @@ public final class Parameters {
                 .collect(Collectors.toUnmodifiableMap(words -> words[0], words -> words[1]));
     }
 
-    /** PostgreSQL checks the rest. */
-    public static void requireAllowed(String name, String value, boolean superuser) {
+    /**
+     * PostgreSQL checks the rest.
+     *
+     * @param denial why the caller may set only the parameters for admins
+     */
+    public static void requireAllowed(String name, String value, Optional<String> denial) {
         Refusal.unless(
                 name.matches("[a-z_][a-z0-9_.]{0,99}")
                         && value.length() <= VALUE_LENGTH_MAX
@@ -95,8 +100,7 @@ public final class Parameters {
                 !FIXED.containsKey(name) && !MANAGED.matcher(name).matches(),
                 "Parameter " + name + " is managed by Meridian.");
         Refusal.unless(
-                superuser || (FOR_ADMINS.matcher(name).matches() && !name.contains(".")),
-                "Permission denied: parameter " + name + " requires the root role.");
+                denial.isEmpty() || (FOR_ADMINS.matcher(name).matches() && !name.contains(".")), denial.orElse(""));
         Refusal.unless(
                 !TRACKED.containsValue(name) || value.matches("|0|[1-9]\\d{0,5}"),
                 "Parameter " + name + " takes a whole number.");

@@ -1,5 +1,6 @@
 package meridian.registry.catalog;
 
+import meridian.access.AccessProblem;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
@@ -122,5 +123,15 @@ public record Permissions(Caller caller, Authorizer authorizer) {
         if (!owns(session)) {
             throw denied("the session's user, with a permission on " + KEY);
         }
+    }
+
+    /** For what runs a program on the node. */
+    public void requireOwner() {
+        authorizer.owner().ifPresent(problem -> {
+            throw denied(
+                    problem == AccessProblem.OWNER_REQUIRED
+                            ? "the owner's secret, which `meridian access secret` prints"
+                            : "the root role");
+        });
     }
 }

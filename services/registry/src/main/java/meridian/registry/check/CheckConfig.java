@@ -16,7 +16,7 @@ public record CheckConfig(boolean scripts, Optional<Path> authorities, int concu
                         "scripts",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Allows script checks. They run as the node's user; with access control off, every client can register one."),
+                        "Allows script checks. They run as the node's user; registering one requires the root role, or the owner's secret while access control is off."),
                 fields.optional(
                                 "authorities",
                                 Kinds.FILE,

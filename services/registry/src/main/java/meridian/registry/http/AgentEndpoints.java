@@ -183,9 +183,12 @@ record AgentEndpoints(Topology topology, CheckConfig config, CheckRunner runner)
     }
 
     private CompletableFuture<AdminResponse> register(Call call, List<Command> first, List<Check> checks) {
-        if (!config.scripts()
-                && checks.stream().anyMatch(check -> check.definition().probe() instanceof Probe.Script)) {
-            throw RegistryException.invalid(CheckConfig.SCRIPTS_DISABLED);
+        if (checks.stream().anyMatch(check -> check.definition().probe() instanceof Probe.Script)) {
+            if (!config.scripts()) {
+                throw RegistryException.invalid(CheckConfig.SCRIPTS_DISABLED);
+            }
+            // Checked here, because only this node knows its owner's secret.
+            call.permissions().requireOwner();
         }
         return call.write(
                         Stream.concat(first.stream(), checks.stream().map(check -> new PutCheck(check, true)))

@@ -132,10 +132,6 @@ public final class ConsulApi implements ApiServer.Handler, AutoCloseable {
 
     /** The console's cookie is not accepted: a browser sends it to every port of the host. */
     private CompletableFuture<Caller> identify(AdminRequest request, Map<String, List<String>> parameters) {
-        if (!registry.node().access().state().enabled()) {
-            return CompletableFuture.completedFuture(
-                    request.certified().<Caller>map(Caller.Certified::new).orElse(withoutLogin));
-        }
         Optional<String> token = Stream.of(
                         request.header("x-consul-token").stream(),
                         request.header("authorization").map(AdminRequest::token).stream(),
@@ -143,6 +139,13 @@ public final class ConsulApi implements ApiServer.Handler, AutoCloseable {
                 .flatMap(each -> each)
                 .filter(each -> !each.isEmpty())
                 .findFirst();
+        if (!registry.node().access().state().enabled()) {
+            return CompletableFuture.completedFuture(
+                    token.filter(registry.node().access()::isOwnerSecret)
+                            .map(_ -> Caller.OWNER)
+                            .or(() -> request.certified().map(Caller.Certified::new))
+                            .orElse(withoutLogin));
+        }
         CompletableFuture<Caller> caller = registry.node()
                 .callers()
                 .identify(token, request.certified(), withoutLogin)

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.bench.BenchFailure;
@@ -29,9 +30,12 @@ final class AccessControl {
     private AccessControl() {}
 
     /** From here on every request needs a login. */
-    static void turnOn(List<Address> endpoints) {
+    static void turnOn(List<Address> endpoints, Optional<String> ownerSecret) {
         try (Connections connections = new Connections(endpoints, 1)) {
-            AuthBlockingStub users = stub(connections);
+            Metadata headers = new Metadata();
+            ownerSecret.ifPresent(secret -> headers.put(TOKEN, secret));
+            AuthBlockingStub users =
+                    stub(connections).withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
             users.userAdd(AuthUserAddRequest.newBuilder()
                     .setName(ROOT)
                     .setPassword(PASSWORD)

@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.bench.ColdStartSuite;
 import meridian.bench.Drill;
 import meridian.bench.Progress;
 import meridian.bench.Protocol;
+import meridian.bench.RunningSystem;
 import meridian.bench.Workload;
 import meridian.bench.etcd.KeyValueWorkload.Kind;
 import meridian.bench.report.Goal;
@@ -57,13 +59,22 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
         return Optional.empty();
     }
 
-    /** Access control comes last, so that the same load fills every store. */
     @Override
     public Window measureFill(List<Address> endpoints) {
+        return measureFill(endpoints, Optional::empty);
+    }
+
+    @Override
+    public Window measureFill(RunningSystem system) {
+        return measureFill(system.endpoints(), system::ownerSecret);
+    }
+
+    /** Access control comes last, so that the same load fills every store. */
+    private Window measureFill(List<Address> endpoints, Supplier<Optional<String>> ownerSecret) {
         Load.Outcome outcome = new Load(endpoints, space, FILL_IN_FLIGHT, progress, ticker).write();
         progress.print("filled with %,d keys at %,.0f keys/s", outcome.keys(), outcome.keysPerSecond());
         if (access == Access.CONTROLLED) {
-            AccessControl.turnOn(endpoints);
+            AccessControl.turnOn(endpoints, ownerSecret.get());
         }
         return outcome.requests();
     }

@@ -1,15 +1,18 @@
 package meridian.bench.flow;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.access.AccessKey;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Machine;
@@ -21,6 +24,8 @@ import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 import meridian.bench.report.Spread;
 import meridian.bench.report.Table;
+import meridian.s3.ObjectName;
+import meridian.s3.S3Client;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -142,6 +147,8 @@ public final class FlowCommand implements Callable<Integer> {
         }
 
         private double plainRate(String name) {
+            new S3Client(URI.create("http://" + s3), AccessKey.OPEN, Optional.empty(), TIMEOUT)
+                    .send("PUT", new ObjectName("checkpoints", ""), Map.of(), Map.of(), S3Client.NO_BODY);
             Path workers = Path.of(System.getProperty("meridian.build"), "workers");
             String classPath = Bytes.wrap(Machine.disk().read(workers.resolve("class-path")))
                     .toUtf8()

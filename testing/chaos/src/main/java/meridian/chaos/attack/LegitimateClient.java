@@ -14,6 +14,7 @@ import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.Endpoint;
 import meridian.flow.FlowApi;
 import meridian.s3.ObjectName;
 import meridian.zookeeper.ZkApi;
@@ -177,18 +178,17 @@ public final class LegitimateClient implements AutoCloseable {
         return waits.values().stream().allMatch(wait -> wait.isServed(ticker));
     }
 
-    public static void addRoot(Address node) {
+    public static void addRoot(Endpoint node) {
         require(node, "/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"" + PASSWORD + "\"}");
-
         require(node, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
     }
 
-    public static void enableAccessControl(Address node) {
+    public static void enableAccessControl(Endpoint node) {
         require(node, "/v3/auth/enable", "{}");
     }
 
-    private static void require(Address node, String path, String body) {
-        String response = send(node, Texts.post(path, body));
+    private static void require(Endpoint node, String path, String body) {
+        String response = send(node.address(), Texts.post(path, body, "Authorization: " + node.ownerSecret()));
         if (!response.startsWith("HTTP/1.1 200")) {
             throw new ChaosFailure(path + " failed: " + response);
         }

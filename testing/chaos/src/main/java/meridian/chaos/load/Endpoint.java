@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.node.FolderLock;
 import meridian.server.TlsFiles;
 
 /**
@@ -15,14 +16,25 @@ import meridian.server.TlsFiles;
  *
  * @param ports the first declared port of each component, by component name, and {@code metrics}
  * @param certificates the output folder of {@code meridian cert init}, if these ports use TLS
+ * @param data the node's data folder
  */
 public record Endpoint(
-        NodeId node, Address address, Map<String, Address> ports, Optional<Path> certificates, String space) {
+        NodeId node,
+        Address address,
+        Map<String, Address> ports,
+        Optional<Path> certificates,
+        Path data,
+        String space) {
     /** By folder. Creating a factory is too slow to do it for each connection. */
     private static final Map<Path, SSLSocketFactory> SOCKETS = new ConcurrentHashMap<>();
 
     public Address port(String component) {
         return Objects.requireNonNull(ports.get(component), component);
+    }
+
+    /** For changes of users while access control is off. Empty while the node is down. */
+    public String ownerSecret() {
+        return FolderLock.holder(data).flatMap(FolderLock.Holder::ownerSecret).orElse("");
     }
 
     /** The CA of the node's certificate. */
@@ -42,6 +54,6 @@ public record Endpoint(
 
     /** For another space than the default one, which has no name here. */
     Endpoint in(String other) {
-        return new Endpoint(node, address, ports, certificates, other);
+        return new Endpoint(node, address, ports, certificates, data, other);
     }
 }

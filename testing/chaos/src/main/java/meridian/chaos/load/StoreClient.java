@@ -22,7 +22,9 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -66,6 +68,11 @@ public final class StoreClient implements KeyValueClient {
 
     public ManagedChannel channel() {
         return channel;
+    }
+
+    /** The channel with the owner's secret of its node. */
+    public Channel asOwner(Endpoint node) {
+        return ClientInterceptors.intercept(channel, header("token", node.ownerSecret()));
     }
 
     /** Reconnects at once, skipping gRPC's backoff of a second or more. */

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.base.Bytes;
 import meridian.chaos.base.Await;
+import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
 import meridian.chaos.load.KeyValueWorkload;
@@ -73,13 +74,14 @@ public final class FilesWorkload implements Workload {
 
     private boolean createKey() {
         String user = "files-" + Long.toHexString(stage.randomness().nextLong());
-        try (StoreClient client = new StoreClient(stage.endpoints().getFirst())) {
-            AuthGrpc.newBlockingStub(client.channel())
+        Endpoint node = stage.endpoints().getFirst();
+        try (StoreClient client = new StoreClient(node)) {
+            AuthGrpc.newBlockingStub(client.asOwner(node))
                     .userAdd(AuthUserAddRequest.newBuilder()
                             .setName(user)
                             .setPassword(user)
                             .build());
-            key = AccessKey.of(AccessGrpc.newBlockingStub(client.channel())
+            key = AccessKey.of(AccessGrpc.newBlockingStub(client.asOwner(node))
                     .createToken(CreateTokenRequest.newBuilder().setUser(user).build())
                     .getSecret());
             return true;
