@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -13,8 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import meridian.access.Caller;
+import meridian.command.ApiCall;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that commands and the console run on a node. Components register their handlers at startup. Each call is charged to its
@@ -83,6 +87,28 @@ public final class Operations {
             return JSON.readTree(json);
         } catch (JsonProcessingException e) {
             throw new Refusal("The request cannot be read: " + e.getOriginalMessage());
+        }
+    }
+
+    /** @throws Refusal if the request lacks a value that is not {@link Nullable} */
+    static <Q> Q parse(String json, Class<Q> type) {
+        JsonNode request = parse(json);
+        requireValue(request, type, "its body");
+        return ApiCall.JSON.convertValue(request, type);
+    }
+
+    private static void requireValue(JsonNode value, Class<?> type, String name) {
+        Refusal.unless(!value.isNull() && !value.isMissingNode(), "The request lacks " + name + ".");
+        if (Collection.class.isAssignableFrom(type) || type == Map.class) {
+            value.forEach(element -> requireValue(element, Object.class, "a value in " + name));
+        } else if (type.isRecord() && value.isObject()) {
+            for (RecordComponent field : type.getRecordComponents()) {
+                boolean isOptional = field.getType().isPrimitive()
+                        || field.getAnnotatedType().isAnnotationPresent(Nullable.class);
+                if (!isOptional || value.hasNonNull(field.getName())) {
+                    requireValue(value.path(field.getName()), field.getType(), "the field \"" + field.getName() + "\"");
+                }
+            }
         }
     }
 

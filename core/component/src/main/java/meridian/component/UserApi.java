@@ -83,8 +83,7 @@ public final class UserApi {
             if (!takesName || json.length() > NAME_LENGTH_MAX) {
                 request.require("", denialOfComponent(request.user()));
             }
-            return ApiCall.JSON.valueToTree(
-                    handler.handle(request, ApiCall.JSON.convertValue(Operations.parse(json), call.request())));
+            return ApiCall.JSON.valueToTree(handler.handle(request, Operations.parse(json, call.request())));
         });
         pages.put(
                 "POST /" + call.name(),

@@ -1,6 +1,7 @@
 package meridian.component;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import meridian.access.Caller;
 import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +108,18 @@ class OperationsTest {
                 .withThrowableThat()
                 .withMessageContaining("too deep");
         assertThat(Tasks.unexpectedErrors()).isGreaterThan(before);
+    }
+
+    record Selection(String name, @Nullable String region) {}
+
+    record Resize(Selection selection, int size) {}
+
+    @Test
+    void a_request_needs_all_fields_that_are_not_nullable() {
+        assertThat(Operations.parse("{\"selection\": {\"name\": \"web\"}}", Resize.class))
+                .isEqualTo(new Resize(new Selection("web", null), 0));
+        assertThatThrownBy(() -> Operations.parse("{\"selection\": {}}", Resize.class))
+                .hasMessage("The request lacks the field \"name\".");
+        assertThatThrownBy(() -> Operations.parse("null", String.class)).hasMessage("The request lacks its body.");
     }
 }
