@@ -80,7 +80,8 @@ final class AttackRun implements AutoCloseable {
         Map<NodeProcess, StoreClient> clients = new LinkedHashMap<>();
         cluster.nodes()
                 .forEach(node -> clients.put(node, new StoreClient(node.place().endpoint())));
-        Channel channel = Objects.requireNonNull(clients.get(first)).asOwner(first.place().endpoint());
+        Channel channel =
+                Objects.requireNonNull(clients.get(first)).asOwner(first.place().endpoint());
         String rootToken = AccessGrpc.newBlockingStub(channel)
                 .createToken(CreateTokenRequest.newBuilder().setUser("root").build())
                 .getSecret();

@@ -121,7 +121,15 @@ public enum Attack {
     CACHE_REQUESTS("unfinished commands, scripts and patterns for the cache") {
         @Override
         void strike(Target target) throws IOException {
-            ProtocolAttacks.cache(target);
+            ProtocolAttacks.cache(target, "");
+            ProtocolAttacks.cache(target, target.guest().respLogin());
+        }
+    },
+    CACHE_SCRIPTS("the same from users who may run scripts") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.cache(target, target.reader().respLogin());
+            ProtocolAttacks.cache(target, target.owner().respLogin());
         }
     },
 
@@ -212,9 +220,17 @@ public enum Attack {
         return meaning;
     }
 
-    /** Whether it necessarily interrupts the clients of this protocol. */
+    /**
+     * Whether it necessarily delays the clients of this protocol. A shard of the cache runs one script at a time, and a space applies one
+     * entry at a time. All but the gateway and Kafka read the default space.
+     */
     public boolean interrupts(LegitimateClient.Use use) {
-        return this == KAFKA_PROCESS && use == LegitimateClient.Use.KAFKA;
+        return switch (this) {
+            case KAFKA_PROCESS -> use == LegitimateClient.Use.KAFKA;
+            case CACHE_SCRIPTS -> use == LegitimateClient.Use.CACHE;
+            case LARGE_ENTRIES -> use != LegitimateClient.Use.GATEWAY && use != LegitimateClient.Use.KAFKA;
+            default -> false;
+        };
     }
 
     /** Throws when the node closes the connection, as it eventually should. */

@@ -77,6 +77,10 @@ public record Attacker(String name, String token) {
                         .build());
     }
 
+    String respLogin() {
+        return Texts.resp("AUTH", name, token);
+    }
+
     String header() {
         return "Authorization: " + token;
     }

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Address;
@@ -78,23 +77,19 @@ final class ProtocolAttacks {
         return new String(ByteBuffer.allocate(Integer.BYTES).putInt(value).array(), StandardCharsets.ISO_8859_1);
     }
 
-    static void cache(Target target) throws IOException {
+    static void cache(Target target, String login) throws IOException {
         Address port = target.place().port("cache");
-        List<String> logins = new ArrayList<>(List.of(""));
-        target.attackers().forEach(attacker -> logins.add(Texts.resp("AUTH", attacker.name(), attacker.token())));
-        for (String login : logins) {
-            Attack.hold(port, 40, login + "*2\r\n$3\r\nGET\r\n$16000000\r\n" + "x".repeat(4_000_000));
-            Attack.hold(port, 20, login + "*" + "0".repeat(1_000_000));
-            Attack.hold(
-                    port,
-                    20,
-                    login
-                            + Texts.resp("EVAL", "return unpack({},1,2^30)", "0")
-                            + Texts.resp("EVAL", "while true do end", "0")
-                            + Texts.resp("SETRANGE", Attacker.RESOURCE, "500000000", "x")
-                            + Texts.resp("SETBIT", Attacker.RESOURCE, "4000000000", "1")
-                            + Texts.resp("PSUBSCRIBE", "*a".repeat(500_000)));
-        }
+        Attack.hold(port, 40, login + "*2\r\n$3\r\nGET\r\n$16000000\r\n" + "x".repeat(4_000_000));
+        Attack.hold(port, 20, login + "*" + "0".repeat(1_000_000));
+        Attack.hold(
+                port,
+                20,
+                login
+                        + Texts.resp("EVAL", "return unpack({},1,2^30)", "0")
+                        + Texts.resp("EVAL", "while true do end", "0")
+                        + Texts.resp("SETRANGE", Attacker.RESOURCE, "500000000", "x")
+                        + Texts.resp("SETBIT", Attacker.RESOURCE, "4000000000", "1")
+                        + Texts.resp("PSUBSCRIBE", "*a".repeat(500_000)));
     }
 
     static void s3(Target target) throws IOException {

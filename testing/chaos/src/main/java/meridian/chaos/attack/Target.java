@@ -23,6 +23,10 @@ import meridian.protocol.RunRequest;
 public record Target(NodeLayout place, Address gateway, long pid, Channel channel, List<Attacker> attackers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    Attacker guest() {
+        return attackers.getFirst();
+    }
+
     Attacker reader() {
         return attackers.get(1);
     }
