@@ -149,6 +149,9 @@ final class Gate {
     }
 
     private Code checkPath(int type, String path) {
+        if (path.isEmpty()) {
+            return Code.BADARGUMENTS;
+        }
         return switch (type) {
             case OpCode.exists -> decide(mayRead(path) || leadsToGrant(path), "read", path);
             case OpCode.getData,

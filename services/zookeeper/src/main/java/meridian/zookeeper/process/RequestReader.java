@@ -120,6 +120,9 @@ final class RequestReader extends ByteToMessageDecoder {
             connect(connection.protocolManager.deserializeConnectRequest(archive(ByteBufUtil.getBytes(packet))));
             return;
         }
+        if (packet.readableBytes() < 2 * Integer.BYTES) {
+            throw new IOException("The request has no header");
+        }
         RequestHeader header = new RequestHeader(packet.readInt(), packet.readInt());
         byte[] body = ByteBufUtil.getBytes(packet);
         pendingSizes.add(body.length);
@@ -131,9 +134,19 @@ final class RequestReader extends ByteToMessageDecoder {
         }
     }
 
-    /** ZooKeeper's own archive would allocate whatever length a field announces. */
+    /** ZooKeeper's own archive would allocate whatever length a field announces, and read a negative one as null. */
     private static BinaryInputArchive archive(byte[] bytes) {
-        return new BinaryInputArchive(new DataInputStream(new ByteArrayInputStream(bytes)), bytes.length, 0);
+        return new BinaryInputArchive(new DataInputStream(new ByteArrayInputStream(bytes)), bytes.length, 0) {
+            @Override
+            public String readString(String tag) throws IOException {
+                return Objects.requireNonNullElse(super.readString(tag), "");
+            }
+
+            @Override
+            public byte[] readBuffer(String tag) throws IOException {
+                return Objects.requireNonNullElse(super.readBuffer(tag), new byte[0]);
+            }
+        };
     }
 
     static <R extends Record> R parse(byte[] body, R record) throws IOException {
@@ -147,10 +160,12 @@ final class RequestReader extends ByteToMessageDecoder {
             throw new IOException("The connection has too many credentials");
         }
         Record request = parse(body, header.getType() == OpCode.auth ? new AuthPacket() : new GetSASLRequest());
+        // ZooKeeper does not expect null in these either.
+        byte[] withoutNull = RequestRecord.fromRecord(request).readBytes();
         if (request instanceof AuthPacket && !connection.gate.isTrusted()) {
-            logIn(context, header, body);
+            logIn(context, header, withoutNull);
         } else {
-            submit(header, body, Code.OK);
+            submit(header, withoutNull, Code.OK);
         }
     }
 
