@@ -208,8 +208,9 @@ public final class Frontend implements AutoCloseable {
     /** Blocks. As in PostgreSQL, the client gets no response. */
     Handshake.Relay cancel(Channel client, byte[] key) {
         String text = HexFormat.of().formatHex(key);
-        Route route =
-                Optional.ofNullable(cancelKeys.get(text)).or(() -> lookUp(text)).orElseThrow();
+        Route route = Optional.ofNullable(cancelKeys.get(text))
+                .or(() -> lookUp(text))
+                .orElseThrow(() -> new PostgresException("no session has this cancellation key"));
         Backends.Request request = new Backends.Request(route.request.database(), 0, Backends.Purpose.CANCEL, null);
         return new Handshake.Relay(
                 backends.connect(client, route.host, request),

@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("node")
 class PostgresFuzzTest extends FuzzTarget {
+    private static final int CANCEL_REQUEST_BYTES = 16;
+
     private int port;
 
     @Override
@@ -46,7 +48,12 @@ class PostgresFuzzTest extends FuzzTarget {
 
     @Override
     protected void accept(byte[] input) throws IOException {
-        Loopback.send(port, input);
+        if (input.length == CANCEL_REQUEST_BYTES) {
+            // The node looks the key up before it closes the connection.
+            Loopback.sendAndWait(port, input);
+        } else {
+            Loopback.send(port, input);
+        }
     }
 
     /** Hashing a password takes this much on purpose. */
