@@ -18,8 +18,8 @@ public final class Spelling {
     public static Optional<String> closest(String word, Collection<String> known) {
         return known.stream()
                 .filter(other -> word.length() <= LENGTH_MAX && Math.abs(other.length() - word.length()) <= SLIPS_MAX)
-                .min(Comparator.comparingInt(other -> distance(word, other)))
-                .filter(other -> distance(word, other) <= Math.min(SLIPS_MAX, word.length() / 2));
+                .filter(other -> distance(word, other) <= Math.min(SLIPS_MAX, word.length() / 2))
+                .min(Comparator.comparingInt(other -> distance(word, other)));
     }
 
     /** An error message, with a suggestion if there is one. */
