@@ -18,11 +18,11 @@ class GatewayFuzzTest extends FuzzTarget {
     /** The second listener is the origin. It takes the headers of its responses from the URL. */
     private static final String CONFIG = """
             listeners:
-              web: {address: "127.0.0.1:%d"}
-              origin: {address: "127.0.0.1:%d"}
+              web: {address: "127.0.0.1:WEB"}
+              origin: {address: "127.0.0.1:ORIGIN"}
             services:
-              one: {endpoints: ["127.0.0.1:%<d"], priority: {header: X-Priority}}
-              two: {endpoints: ["127.0.0.1:%<d"], protocol: http2}
+              one: {endpoints: ["127.0.0.1:ORIGIN"], priority: {header: X-Priority}}
+              two: {endpoints: ["127.0.0.1:ORIGIN"], protocol: http2}
             provenance: {trusted: [127.0.0.0/8], headers: both}
             cache: {purge-token: 0123456789abcdef}
             access-log: {file: access.log}
@@ -71,7 +71,8 @@ class GatewayFuzzTest extends FuzzTarget {
         Files.writeString(folder.resolve("keys.json"), """
                 {"keys": [{"kty": "OKP", "crv": "Ed25519", "kid": "k", "x": "11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}
                 """);
-        Path config = Files.writeString(folder.resolve("edge.yaml"), CONFIG.formatted(port, port + 1));
+        Path config = Files.writeString(
+                folder.resolve("edge.yaml"), CONFIG.replace("WEB", "" + port).replace("ORIGIN", "" + (port + 1)));
         TestCluster cluster = closing(TestCluster.ofSize(1)
                 .with(Components.ALL)
                 .settings(

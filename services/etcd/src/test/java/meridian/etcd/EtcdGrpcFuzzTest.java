@@ -22,6 +22,7 @@ class EtcdGrpcFuzzTest extends FuzzTarget {
     private ManagedChannel channel;
 
     @Override
+    @Initializer
     protected void start() throws IOException {
         channel = closing(new EtcdFixture(temporaryFolder())).channel();
     }

@@ -31,6 +31,7 @@ class S3FuzzTest extends FuzzTarget {
     private String upload = "";
 
     @Override
+    @Initializer
     protected void start() throws IOException {
         fixture = closing(new FilesFixture(temporaryFolder(), Duration.ofSeconds(30)));
     }

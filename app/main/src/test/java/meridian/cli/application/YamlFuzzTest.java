@@ -38,10 +38,14 @@ class YamlFuzzTest extends FuzzTarget {
         }
     }
 
-    /** A service takes three bytes of a gateway's file, and reading its defaults allocates 20 KB. */
+    /**
+     * The cost is linear, but the factor is large. A service or a resource takes as little as three bytes of a file.
+     * Reading the former allocates 20 KB, and the latter, which is written and parsed again, 125 KB.
+     */
     @Override
     protected Allowance allowance(String input) {
-        return input.contains("services") ? new Allowance(512 << 20, Duration.ofSeconds(5)) : Allowance.USUAL;
+        long bytesPerByte = input.startsWith("a") ? 48 << 10 : input.startsWith("g") ? 16 << 10 : 1 << 10;
+        return new Allowance((64 << 20) + bytesPerByte * input.length(), Duration.ofSeconds(10));
     }
 
     /** The steps of {@link ApplyPlan} that need no cluster. */

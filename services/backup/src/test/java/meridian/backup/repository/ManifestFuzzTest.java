@@ -1,6 +1,7 @@
 package meridian.backup.repository;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
@@ -22,6 +23,7 @@ class ManifestFuzzTest extends FuzzTarget {
     private Repository repository;
 
     @Override
+    @Initializer
     protected void start() throws IOException {
         var location = new StorageLocation(temporaryFolder().toString(), "", Optional.empty(), Optional.empty());
         repository = new Repository(location.open(Machine.disk()), Encryption.NONE);
@@ -40,7 +42,7 @@ class ManifestFuzzTest extends FuzzTarget {
             repository.isKnownToBeDamaged(BACKUP);
             Manifest manifest = repository.manifest(BACKUP);
             manifest.bytes();
-            manifest.errors().forEach(String::length);
+            assertThat(manifest.errors()).doesNotContainNull();
             manifest.stored().forEach(item -> repository.verify(item, _ -> {}));
         } catch (Failure | Refusal _) {
             // The backup is reported as damaged, or as too new.

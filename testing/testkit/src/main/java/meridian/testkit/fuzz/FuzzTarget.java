@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.base.Machine;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class FuzzTarget {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final int REPEATS = 3;
     private static final long ALLOCATED_BYTES_PER_BYTE = 1 << 10;
 
     private final LoggedFailures logged = new LoggedFailures(this::logsInvalidInput);
@@ -42,6 +44,9 @@ public abstract class FuzzTarget {
     public record Allowance(long allocatedBytes, Duration cpuTime) {
         public static final Allowance USUAL = new Allowance(32 << 20, Duration.ofSeconds(2));
     }
+
+    /** Tells NullAway that {@link #start} sets the fields. */
+    protected @interface Initializer {}
 
     /** Handles one input, and catches only the exceptions with which the code refuses an invalid one. */
     protected abstract void accept(byte[] input) throws Exception;
@@ -98,10 +103,24 @@ public abstract class FuzzTarget {
 
     final void check(byte[] abbreviated) throws Exception {
         byte[] input = Inputs.expand(abbreviated);
-        // The first run of some code also loads its classes, so an excess counts only if it occurs again.
-        Optional<String> excess = run(input).isEmpty() ? Optional.empty() : run(input);
+        Optional<String> excess = run(input);
+        // Loading and instrumenting classes costs much too, so an excess counts only if it occurs every time.
+        for (int i = 0; i < REPEATS && excess.isPresent(); i++) {
+            awaitIdleThreads();
+            excess = run(input);
+        }
         if (excess.isPresent()) {
             throw new AssertionError("An input of " + input.length + " bytes " + excess.get());
+        }
+    }
+
+    /** Other threads may still be working on earlier inputs. It gives up after five seconds. */
+    private static void awaitIdleThreads() {
+        long allocated = Long.MAX_VALUE;
+        for (int i = 0; i < 50 && allocated > 1 << 20; i++) {
+            long before = THREADS.getTotalThreadAllocatedBytes();
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+            allocated = THREADS.getTotalThreadAllocatedBytes() - before;
         }
     }
 

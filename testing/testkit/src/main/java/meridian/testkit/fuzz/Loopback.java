@@ -92,6 +92,10 @@ public final class Loopback {
             try {
                 count = socket.getInputStream().read(buffer);
                 response.write(buffer, 0, Math.max(0, count));
+                if (!socket.isOutputShutdown() && new String(buffer, 0, 10, ISO_8859_1).equals("HTTP/1.1 4")) {
+                    // After refusing a request, a server waits for the client to close first.
+                    socket.shutdownOutput();
+                }
             } catch (SocketTimeoutException _) {
                 Duration used = FuzzTarget.cpuTime();
                 if (used.minus(busyUntil).toMillis() < 5) {
