@@ -3,3 +3,5 @@
 node:
   id: n1
   data: /var/lib/meridian
+peer:
+  secret-file: peer-secret # without it, every user of this machine could act as a node
