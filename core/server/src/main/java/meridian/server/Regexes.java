@@ -39,6 +39,11 @@ public final class Regexes {
         }
     }
 
+    /** Returns the most instructions that compiling the text can produce. */
+    public static int sizeIfCompiled(String text) {
+        return text.length() > LENGTH_MAX ? 0 : (int) Math.min(size(text), SIZE_MAX);
+    }
+
     /** Groups may be nested, so their counts multiply. */
     private static double size(String regex) {
         double size = regex.length();

@@ -34,8 +34,11 @@ record GatewayFragment(
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = limits.parse(base, disk, GatewayConfig::read);
         limits.requireBuckets(own.routes(), all.routes());
-        return own.with(all.withPortOffset(node.use(PortOffset.class).get())
-                .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        GatewayConfig merged =
+                own.with(all.withPortOffset(node.use(PortOffset.class).get())
+                        .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        StoredLimits.requireMemory(merged, Runtime.getRuntime().maxMemory());
+        return merged;
     }
 
     private GatewayFragment withPortOffset(int offset) {

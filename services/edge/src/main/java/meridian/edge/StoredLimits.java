@@ -4,10 +4,16 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import meridian.base.Disk;
 import meridian.component.Buckets;
+import meridian.component.Formats;
+import meridian.edge.balance.Algorithm;
+import meridian.edge.guard.GuardConfig;
+import meridian.edge.guard.RateConfig;
 import meridian.edge.route.RouteConfig;
+import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
@@ -21,6 +27,18 @@ import meridian.server.config.Kinds;
  * @param buckets those that the routes of {@code edge.key} may serve
  */
 public record StoredLimits(List<Path> folders, List<String> buckets) {
+    /** A configuration may take this percentage of the heap before its first request. */
+    private static final int HEAP_PERCENT = 15;
+
+    // Estimates of what the gateway allocates.
+    private static final long ROUTE_BYTES = 4 << 10;
+    private static final long SERVICE_BYTES = 16 << 10;
+    private static final long MAGLEV_TABLE_BYTES = 256 << 10;
+    private static final long ENDPOINT_BYTES = 4 << 10;
+    private static final long THREAD_BYTES = 256 << 10;
+    private static final long RATE_CLIENT_BYTES = 16;
+    private static final long LOG_LINE_BYTES = 256;
+
     public StoredLimits {
         folders = List.copyOf(folders);
         buckets = List.copyOf(buckets);
@@ -81,5 +99,50 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
                 .forEach(bucket ->
                         checks.unless(!bucket.equals(Buckets.SYSTEM), "bucket " + bucket + " cannot be served"));
         checks.done();
+    }
+
+    /**
+     * Every node applies a stored configuration, and does so again at each start, so one that exhausts the heap would stop them all for
+     * good.
+     *
+     * @throws IllegalArgumentException if it needs too much of this heap
+     */
+    static void requireMemory(GatewayConfig config, long heapBytes) {
+        long bytes = ROUTE_BYTES * config.routes().size()
+                + THREAD_BYTES * config.loops().threads()
+                + config.accessLog()
+                        .map(log -> LOG_LINE_BYTES * log.waitingMax())
+                        .orElse(0L)
+                + config.services().values().stream()
+                        .mapToLong(StoredLimits::bytes)
+                        .sum()
+                + Stream.concat(
+                                Stream.of(config.guard()),
+                                config.routes().stream().flatMap(route -> route.guard().stream()))
+                        .mapToLong(StoredLimits::bytes)
+                        .sum();
+        long max = heapBytes / 100 * HEAP_PERCENT;
+        if (bytes > max) {
+            throw new IllegalArgumentException("the configuration needs about " + Formats.bytes(bytes)
+                    + " of memory, and may have " + Formats.bytes(max)
+                    + ": lower clients-max, waiting-max or threads, or give the nodes a larger heap");
+        }
+    }
+
+    private static long bytes(ServiceConfig service) {
+        return SERVICE_BYTES
+                + ENDPOINT_BYTES * service.endpoints().size()
+                + (service.balance().by() == Algorithm.MAGLEV ? MAGLEV_TABLE_BYTES : 0);
+    }
+
+    private static long bytes(GuardConfig guard) {
+        return RATE_CLIENT_BYTES
+                        * guard.rates().stream()
+                                .mapToLong(RateConfig::clientsMax)
+                                .sum()
+                + guard.basic()
+                        .map(basic -> RATE_CLIENT_BYTES * basic.clientsMax() + THREAD_BYTES * basic.threads())
+                        .orElse(0L)
+                + guard.jwt().map(jwt -> THREAD_BYTES * jwt.threads()).orElse(0L);
     }
 }

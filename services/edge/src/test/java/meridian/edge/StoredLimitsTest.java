@@ -17,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class StoredLimitsTest {
     private static final String REFUSED = "is not below a folder that edge.folders names";
 
+    private static final long HEAP_BYTES = 640 << 20;
+
     private final Path allowed;
     private final StoredLimits limits;
 
@@ -80,5 +82,34 @@ class StoredLimitsTest {
     void no_application_serves_the_system_bucket() {
         assertThatThrownBy(() -> limits.requireBuckets(List.of(), serving("meridian-system")))
                 .hasMessageContaining("cannot be served");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "guard: {rate: {limit: 1/s, clients-max: 2000000000}}",
+                "routes: [{answer: {text: a}, guard: {basic: {users: users, clients-max: 2000000000}}}]",
+                "guard: {jwt: {keys: keys, issuers: a, audiences: a, threads: 100000}}",
+                "access-log: {file: a.log, waiting-max: 2000000000}",
+                "loops: {threads: 1000}"
+            })
+    void no_setting_takes_the_heap(String text) {
+        assertThatThrownBy(() -> StoredLimits.requireMemory(parse(text), HEAP_BYTES))
+                .hasMessageContaining("of memory");
+    }
+
+    @Test
+    void the_memory_of_all_routes_counts_together() {
+        String route = "{answer: {text: a}, guard: {rate: {limit: 1/s}}},";
+        StoredLimits.requireMemory(parse("routes: [" + route.repeat(20) + "]"), HEAP_BYTES);
+
+        assertThatThrownBy(() -> StoredLimits.requireMemory(parse("routes: [" + route.repeat(500) + "]"), HEAP_BYTES))
+                .hasMessageContaining("of memory");
+    }
+
+    @Test
+    void the_regular_expressions_of_a_text_are_limited_together() {
+        assertThatThrownBy(() -> parse("guard: {deny-headers: [" + "{name: a, regex: 'a{999}'},".repeat(2000) + "]}"))
+                .hasMessageContaining("regular expressions");
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.Spelling;
+import meridian.server.Regexes;
 import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
@@ -23,6 +24,7 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
 import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -38,6 +40,10 @@ public final class ConfigFile implements Fields {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
     private static final int UNTRUSTED_LENGTH_MAX = 64 << 10;
+
+    /** Compiled, they take about 10 MiB. */
+    private static final int CONFINED_REGEX_SIZE_MAX = 200_000;
+
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
 
     private final Path folder;
@@ -81,9 +87,21 @@ public final class ConfigFile implements Fields {
         return draft(yaml, folder, _ -> Optional.empty(), environment, part).orThrow();
     }
 
-    /** @param pathRefusal is asked about every value that is a path, and says why the text's author may not name it */
+    /**
+     * Reads a text whose author is not the operator. It has the limits of {@link #readUntrusted}, and one for its regular expressions.
+     *
+     * @param pathRefusal is asked about every value that is a path, and says why the text's author may not name it
+     */
     public static <T> T readConfined(
             String yaml, Path folder, Function<Path, Optional<String>> pathRefusal, Part<T> part) {
+        parseUntrusted(yaml);
+        long regexSize = 0;
+        for (Event event : events(yaml)) {
+            regexSize += event instanceof ScalarEvent scalar ? Regexes.sizeIfCompiled(scalar.getValue()) : 0;
+            if (regexSize > CONFINED_REGEX_SIZE_MAX) {
+                throw invalid(event.getStartMark(), "the regular expressions are too large together");
+            }
+        }
         return draft(yaml, folder, pathRefusal, _ -> Optional.empty(), part).orThrow();
     }
 
@@ -124,12 +142,16 @@ public final class ConfigFile implements Fields {
             throw invalid(null, "the file is larger than 64 KiB");
         }
         Node root = parse(yaml);
-        for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(yaml))) {
+        for (Event event : events(yaml)) {
             if (event instanceof AliasEvent) {
                 throw invalid(event.getStartMark(), "YAML aliases are not supported");
             }
         }
         return root;
+    }
+
+    private static Iterable<Event> events(String yaml) {
+        return new Yaml(new LoaderOptions()).parse(new StringReader(yaml));
     }
 
     static InvalidConfigException invalid(@Nullable Mark mark, String message) {
