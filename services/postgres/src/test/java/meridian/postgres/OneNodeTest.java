@@ -110,6 +110,17 @@ class OneNodeTest {
     }
 
     @Test
+    void replacing_a_view_keeps_its_revoked_privileges() {
+        grant("admin");
+        as("anna", """
+                CREATE VIEW hidden AS SELECT 1 n; REVOKE ALL ON hidden FROM meridian_reader, meridian_writer;
+                CREATE OR REPLACE VIEW hidden AS SELECT 2 n""");
+        grant("readwrite");
+
+        assertThatThrownBy(() -> as("anna", "TABLE hidden")).hasMessageContaining("permission denied");
+    }
+
+    @Test
     void the_node_runs_no_function_of_an_admin() {
         grant("admin");
         as("anna", """

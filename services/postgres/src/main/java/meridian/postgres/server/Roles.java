@@ -37,14 +37,15 @@ public final class Roles {
     /**
      * Gives the readers and writers access to each new schema and relation. Default privileges cannot do this, since they do not tell
      * tables from views: a write to a superuser's view has that superuser's rights, also on a catalog. The tables of an extension may
-     * configure code that runs as a superuser. As a member of an extension, the trigger is left out of dumps.
+     * configure code that runs as a superuser. A view that is replaced keeps its privileges. As a member of an extension, the trigger is left out of dumps.
      */
     private static final String GRANT_NEW_OBJECTS = """
             CREATE FUNCTION pg_catalog.meridian_grant() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
             DECLARE created record; BEGIN
               FOR created IN SELECT object_type, object_identity, in_extension, relkind, rolsuper FROM pg_event_trigger_ddl_commands()
                   LEFT JOIN pg_class c ON classid = 'pg_class'::regclass AND c.oid = objid LEFT JOIN pg_roles r ON r.oid = relowner
-                  WHERE command_tag ~ '^(CREATE|SELECT)' AND schema_name IS DISTINCT FROM 'pg_temp' LOOP
+                  WHERE command_tag ~ '^(CREATE|SELECT)' AND schema_name IS DISTINCT FROM 'pg_temp'
+                    AND (relkind IS DISTINCT FROM 'v' OR relacl IS NULL) LOOP
                 IF created.object_type = 'schema' THEN
                   EXECUTE format('GRANT USAGE ON SCHEMA %s TO meridian_reader, meridian_writer', created.object_identity);
                 ELSIF created.relkind IN ('r', 'p', 'S', 'v', 'm', 'f') THEN
