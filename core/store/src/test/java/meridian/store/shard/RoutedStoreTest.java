@@ -64,11 +64,7 @@ class RoutedStoreTest {
 
     @BeforeEach
     void open(@TempDir Path folder) {
-        open(folder, StoreConfig.DEFAULT.requests().timeout());
-    }
-
-    private void open(Path folder, Duration timeout) {
-        open(folder, timeout, QUEUED_BYTES_MAX);
+        open(folder, StoreConfig.DEFAULT.requests().timeout(), QUEUED_BYTES_MAX);
     }
 
     private void open(Path folder, Duration timeout, long queuedBytesMax) {
@@ -322,7 +318,7 @@ class RoutedStoreTest {
             String keys, long holderAge, @TempDir Path folder) {
         // Only the cancellation can end the request.
         close();
-        open(folder, Duration.ofHours(1));
+        open(folder, Duration.ofHours(1), QUEUED_BYTES_MAX);
         TransactionId holder = new TransactionId(1, 1, 2);
         value(lock(holder, holderAge, "a"));
         AtomicBoolean canceled = new AtomicBoolean();
