@@ -30,6 +30,10 @@ class OwnerSecretTest {
 
     @BeforeAll
     void addRoot() {
+        // Even without users, a snapshot contains the secrets of the components.
+        assertThat(ClusterCommands.failsWithoutSecret(
+                        cluster, "snapshot save " + cluster.home().resolve("empty")))
+                .contains("owner's secret");
         commands.done("user add root");
         commands.done("user grant root root");
         commands.done("token create --user root");

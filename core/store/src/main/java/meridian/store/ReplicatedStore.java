@@ -289,10 +289,8 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public StateMachine.Snapshot snapshot() {
-        // The hashes of the users' tokens are enough to sign S3 requests.
-        boolean hasCredentials = engine.logins.tokens().hasOwnerSecret()
-                && !engine.machine.access().users().isEmpty();
-        require(hasCredentials ? StoreAuthorizer::owner : StoreAuthorizer::admin);
+        // It contains the secrets of the components, and hashes that are enough to sign S3 requests.
+        require(engine.logins.tokens().hasOwnerSecret() ? StoreAuthorizer::owner : StoreAuthorizer::admin);
         return engine.machine.snapshot();
     }
 
