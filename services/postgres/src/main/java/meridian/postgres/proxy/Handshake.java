@@ -98,7 +98,8 @@ final class Handshake extends ByteToMessageDecoder {
         }
         int length = in.getInt(in.readerIndex() + typeBytes);
         SqlState.PROTOCOL_VIOLATION.unless(
-                length > Integer.BYTES && length <= BYTES_MAX, "invalid length of startup packet");
+                length >= (state == State.PASSWORD ? Integer.BYTES + 1 : 2 * Integer.BYTES) && length <= BYTES_MAX,
+                "invalid length of startup packet");
         if (in.readableBytes() < typeBytes + length) {
             return;
         }
