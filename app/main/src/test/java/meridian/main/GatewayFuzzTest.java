@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import meridian.edge.GatewayComponent;
+import meridian.files.FilesComponent;
+import meridian.messaging.MessagingComponent;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
@@ -74,9 +77,9 @@ class GatewayFuzzTest extends FuzzTarget {
         Path config = Files.writeString(
                 folder.resolve("edge.yaml"), CONFIG.replace("WEB", "" + port).replace("ORIGIN", "" + (port + 1)));
         TestCluster cluster = closing(TestCluster.ofSize(1)
-                .with(Components.ALL)
-                .settings(
-                        "edge: {config: '%s'}\nkafka: {startup: never}\nmessaging: {lame-duck: 1ms}".formatted(config))
+                .with(ClusterCommands.REQUIRED)
+                .with(new FilesComponent(), new MessagingComponent(), new GatewayComponent())
+                .settings("edge: {config: '%s'}\nmessaging: {lame-duck: 1ms}".formatted(config))
                 .start());
         ClusterCommands commands = new ClusterCommands(cluster);
         commands.done("files mb s3://site");
