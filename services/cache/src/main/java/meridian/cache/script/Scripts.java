@@ -178,6 +178,9 @@ final class Scripts {
         } catch (IOException | RuntimeException e) {
             // LuaJ reports some errors this way, such as too many local variables.
             throw new LuaError(e);
+        } catch (StackOverflowError _) {
+            // LuaJ limits the nesting of blocks and expressions, but not the length of an assignment.
+            throw new LuaError("the source is too complex");
         }
     }
 
