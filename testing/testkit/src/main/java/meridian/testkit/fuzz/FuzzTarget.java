@@ -37,7 +37,7 @@ public abstract class FuzzTarget {
     private static final int REPEATS = 3;
     private static final long ALLOCATED_BYTES_PER_BYTE = 1 << 10;
 
-    private final LoggedFailures logged = new LoggedFailures(this::logsInvalidInput);
+    private final LoggedFailures logged = new LoggedFailures();
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
     /** What any input may cost. Memory counts all allocations, and each byte of the input adds 1 KiB to it. */
@@ -84,7 +84,7 @@ public abstract class FuzzTarget {
     @BeforeAll
     final void open() throws Exception {
         start();
-        logged.watch();
+        logged.watch(this::logsInvalidInput);
     }
 
     @AfterAll

@@ -23,7 +23,7 @@ import org.slf4j.Marker;
 final class LoggedFailures extends TurboFilter implements AutoCloseable {
     private final LoggerContext loggers = (LoggerContext) LoggerFactory.getILoggerFactory();
     private final AtomicReference<@Nullable AssertionError> first = new AtomicReference<>();
-    private final Predicate<String> isIgnored;
+    private Predicate<String> isIgnored = _ -> false;
     private Thread.@Nullable UncaughtExceptionHandler previous;
 
     /** For libraries that use the JDK's logging. Their warnings are about invalid input too. */
@@ -36,12 +36,9 @@ final class LoggedFailures extends TurboFilter implements AutoCloseable {
         }
     };
 
-    /** @param isIgnored takes the name of a logger */
-    LoggedFailures(Predicate<String> isIgnored) {
-        this.isIgnored = isIgnored;
-    }
-
-    void watch() {
+    /** @param ignored takes the name of a logger */
+    void watch(Predicate<String> ignored) {
+        isIgnored = ignored;
         java.util.logging.Logger.getLogger("").addHandler(jdkLog);
         loggers.addTurboFilter(this);
         previous = Thread.getDefaultUncaughtExceptionHandler();
