@@ -172,7 +172,7 @@ final class Scripts {
     private static Prototype compile(byte[] source, int from, String name) {
         Limits.requireShortSource(source.length);
         try {
-            return LuaC.instance.compile(new ByteArrayInputStream(source, from, source.length - from), name);
+            return LuaC.instance.compile(new Source(source, from), name);
         } catch (LuaError e) {
             throw e;
         } catch (IOException | RuntimeException e) {
@@ -181,6 +181,27 @@ final class Scripts {
         } catch (StackOverflowError _) {
             // LuaJ limits the nesting of blocks and expressions, but not the length of an assignment.
             throw new LuaError("the source is too complex");
+        }
+    }
+
+    /** After the escape {@code \z}, LuaJ skips the end of the source as white space, and would never stop. */
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // LuaJ reads single bytes.
+    private static final class Source extends ByteArrayInputStream {
+        private static final int READS_AT_END_MAX = 100;
+
+        private int readsAtEnd;
+
+        Source(byte[] source, int from) {
+            super(source, from, source.length - from);
+        }
+
+        @Override
+        public synchronized int read() {
+            int next = super.read();
+            if (next < 0 && ++readsAtEnd > READS_AT_END_MAX) {
+                throw new LuaError("unfinished string");
+            }
+            return next;
         }
     }
 
