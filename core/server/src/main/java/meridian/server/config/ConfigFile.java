@@ -317,8 +317,8 @@ public final class ConfigFile implements Fields {
         } catch (NoSuchElementException missing) {
             report(new Problem(line(node.getStartMark()), within(name) + ": " + missing.getMessage()));
             return kind.parser().apply(kind.example());
-        } catch (IllegalArgumentException _) {
-            // The expected format is more helpful than the internal error.
+        } catch (RuntimeException _) {
+            // Libraries refuse a value with any exception. The expected format is more helpful than their error.
         }
         report(new Problem(line(node.getStartMark()), within(name) + ": '" + text + "' is not " + kind.expects()));
         return kind.parser().apply(kind.example());
