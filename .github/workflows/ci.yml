@@ -17,9 +17,31 @@ permissions:
   contents: read
 
 jobs:
-  check:
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 360
+    outputs:
+      commands: ${{ steps.list.outputs.commands }}
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - id: list
+        env:
+          NIGHTLY: ${{ github.event_name == 'schedule' || inputs.release }}
+        run: |
+          echo run >commands
+          [ "$NIGHTLY" != true ] || .ci/nightly --list | sed 's/^/nightly /' >>commands
+          echo "commands=$(jq -Rnc '[inputs]' commands)" >>"$GITHUB_OUTPUT"
+
+  check:
+    needs: plan
+    name: ${{ matrix.command }}
+    strategy:
+      fail-fast: false
+      matrix:
+        command: ${{ fromJSON(needs.plan.outputs.commands) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
     # The stages install Debian's packages, and create namespaces and loop devices.
     container:
       image: debian:12
@@ -37,12 +59,10 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
-      - if: github.event_name == 'schedule' || inputs.release
+      - if: matrix.command != 'run'
         uses: mamba-org/setup-micromamba@v2
-      - if: github.event_name == 'schedule' || inputs.release
-        run: .ci/nightly
-      - run: .ci/run
-      - if: inputs.release
+      - run: .ci/${{ matrix.command }}
+      - if: inputs.release && matrix.command == 'run'
         uses: actions/upload-artifact@v4
         with:
           name: packages

@@ -1,0 +1,112 @@
+package meridian.main;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code .ci/nightly} in a small repository, whose stages fail if a file {@code target/STAGE} exists. */
+@Timeout(120)
+class NightlyTest {
+    @TempDir
+    Path repository;
+
+    private record Result(int code, String output) {
+        List<String> stages() {
+            return output.lines()
+                    .filter(line -> line.startsWith("== ") && !line.equals("== tools"))
+                    .map(line -> line.substring(3))
+                    .toList();
+        }
+    }
+
+    private Result shell(String script) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("bash", "-ec", script)
+                .directory(repository.toFile())
+                .redirectErrorStream(true);
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("PROJECT", Path.of("../..").toAbsolutePath().toString());
+        builder.environment().put("TMPDIR", repository.resolve("target").toString());
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        return new Result(process.onExit().join().exitValue(), output);
+    }
+
+    private Result succeeds(String script) throws IOException {
+        Result result = shell(script);
+        assertThat(result.code).as(result.output).isZero();
+        return result;
+    }
+
+    private Result fails(String script) throws IOException {
+        Result result = shell(script);
+        assertThat(result.code).as(result.output).isOne();
+        return result;
+    }
+
+    @BeforeEach
+    void createRepository() throws IOException {
+        succeeds("""
+                mkdir -p .ci/stages target store/src/{main,test}
+                cp "$PROJECT"/.ci/{nightly,stage.sh,lib.sh} .ci/
+                for name in tools recent old new; do printf '#!/bin/sh\\n[ ! -e target/%s ]' $name >.ci/stages/$name; done
+                chmod +x .ci/stages/*
+                cat >.ci/nightly-results <<END
+                STAGE RESULT COMMIT SECONDS LAST-PASS
+                recent ok 1234 1 2020-02-01T00:00:00Z
+                old ok 1234 900 2020-01-01T00:00:00Z
+                new - - 0 -
+                END
+                echo target >.gitignore
+                touch README.md store/src/{main,test}/code
+                git init -q && git config user.name test && git config user.email test@localhost
+                git add . && git commit -qm first
+                """);
+    }
+
+    @Test
+    void the_stage_with_the_oldest_pass_runs_first() throws IOException {
+        succeeds(".ci/nightly old");
+        assertThat(succeeds(".ci/nightly").stages()).containsExactly("new", "recent", "old");
+    }
+
+    @Test
+    void a_stage_that_would_end_too_late_is_skipped() throws IOException {
+        assertThat(succeeds(".ci/nightly --minutes 10").stages()).containsExactly("new", "recent");
+    }
+
+    @Test
+    void a_failure_is_recorded_and_does_not_stop_the_run() throws IOException {
+        assertThat(fails("touch target/old; .ci/nightly").stages()).containsExactly("new", "old", "recent");
+        assertThat(fails(".ci/nightly --status").output)
+                .containsPattern("old +FAILED .* 2020-01-01")
+                .contains("1 of 3 stages");
+    }
+
+    @Test
+    void passes_of_several_runs_count_until_the_product_changes() throws IOException {
+        succeeds(".ci/nightly old; echo | tee README.md store/src/test/code; git commit -qam tests");
+        succeeds(".ci/nightly new recent; .ci/nightly --status");
+
+        succeeds("echo >store/src/main/code; git commit -qam product");
+        assertThat(fails(".ci/nightly --status").output).contains("outdated", "3 of 3 stages");
+    }
+
+    @Test
+    void a_pass_with_uncommitted_changes_does_not_count() throws IOException {
+        succeeds("echo >store/src/main/code; .ci/nightly; git checkout store");
+        assertThat(fails(".ci/nightly --status").output).contains("3 of 3 stages");
+    }
+
+    @Test
+    void the_upgrade_stage_fails_without_its_old_commit() throws IOException {
+        succeeds("mkdir packaging; cp \"$PROJECT\"/packaging/upgrade-from packaging/");
+        assertThat(fails("\"$PROJECT\"/.ci/stages/upgrade").output).contains("lacks the commit");
+    }
+}
