@@ -11,6 +11,7 @@ import meridian.client.internal.Channels;
 import meridian.client.internal.Endpoint;
 import meridian.client.internal.Endpoints;
 import meridian.client.internal.Idempotency;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -1,6 +1,6 @@
 package meridian.main;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

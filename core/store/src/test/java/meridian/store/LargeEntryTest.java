@@ -4,17 +4,15 @@ import static meridian.store.MachineFixture.bytes;
 import static meridian.store.MachineFixture.error;
 import static meridian.store.MachineFixture.revision;
 import static meridian.store.MachineFixture.value;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.base.Poll;
 import meridian.raft.StateMachine;
 import meridian.store.rocks.MemoryBudget;
 import meridian.store.state.StoreCommand;
@@ -71,10 +69,6 @@ class LargeEntryTest {
         return value(of.read(RangeQuery.of(RANGE).withLimit(1))).count();
     }
 
-    private static void await(BooleanSupplier condition) {
-        assertThat(Poll.until(Duration.ofMinutes(1), condition)).isTrue();
-    }
-
     private static long deleted(Reply<Store.TransactionResult> reply) {
         return ((Result.Delete) value(reply).results().getFirst()).count();
     }
@@ -125,7 +119,7 @@ class LargeEntryTest {
         deleteAndPause(() -> {
             Thread thread = Thread.ofPlatform()
                     .start(() -> snapshot.complete(store.machine().snapshot()));
-            await(() -> snapshot.isDone() || thread.getState() == Thread.State.WAITING);
+            await(true, () -> snapshot.isDone() || thread.getState() == Thread.State.WAITING);
         });
 
         try (StateMachine.Snapshot taken = snapshot.join();
@@ -141,7 +135,7 @@ class LargeEntryTest {
         try (MemoryBudget.Reservation held = heap.reservation()) {
             held.forChanges(STEP_BYTES);
             Thread applier = Thread.ofPlatform().start(() -> reply.complete(store.transact(DELETE)));
-            await(() -> applier.getState() == Thread.State.WAITING);
+            await(true, () -> applier.getState() == Thread.State.WAITING);
             held.changesWritten();
             held.forChanges(STEP_BYTES);
             assertThat(store.machine().isApplyingLargeEntry()).isTrue();

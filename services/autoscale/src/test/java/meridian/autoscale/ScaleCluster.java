@@ -1,6 +1,6 @@
 package meridian.autoscale;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

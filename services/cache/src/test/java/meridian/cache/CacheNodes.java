@@ -5,8 +5,8 @@ import java.util.Optional;
 import meridian.cache.cli.RespClient;
 import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
-import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
 
 /** A test cluster with the cache. */
 record CacheNodes(TestCluster cluster) implements AutoCloseable {

@@ -1,5 +1,6 @@
 package meridian.cache;
 
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -7,11 +8,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,14 +57,7 @@ class ClientMemoryTest {
             for (AutoCloseable each : others) {
                 each.close();
             }
-            await(() -> memory.used() == 0);
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+            await(true, () -> memory.used() == 0);
         }
     }
 
@@ -84,7 +75,7 @@ class ClientMemoryTest {
                 // This one was.
             }
         }
-        await(() -> memory.evictions() > 0 && memory.used() <= Caches.CLIENT_MEMORY);
+        await(true, () -> memory.evictions() > 0 && memory.used() <= Caches.CLIENT_MEMORY);
     }
 
     @Test
@@ -136,7 +127,7 @@ class ClientMemoryTest {
             others.add(socket);
             socket.getOutputStream().write(half);
         }
-        await(() -> memory.evictions() > 0);
+        await(true, () -> memory.evictions() > 0);
     }
 
     @Test

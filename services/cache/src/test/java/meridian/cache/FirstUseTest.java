@@ -1,6 +1,6 @@
 package meridian.cache;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import meridian.raft.Role;

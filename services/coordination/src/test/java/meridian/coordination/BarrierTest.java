@@ -25,6 +25,7 @@ import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

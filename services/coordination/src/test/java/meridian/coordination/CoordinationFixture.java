@@ -26,6 +26,7 @@ import meridian.store.rocks.StorageConfig;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
+import meridian.testkit.Await;
 import meridian.testkit.SimulatedGroup;
 
 /** The recipes on a real store of one node, with real threads. */

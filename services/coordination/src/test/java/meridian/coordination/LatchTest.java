@@ -20,6 +20,7 @@ import meridian.store.Reply;
 import meridian.store.StoreError;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

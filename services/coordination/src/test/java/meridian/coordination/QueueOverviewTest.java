@@ -11,6 +11,7 @@ import meridian.base.Bytes;
 import meridian.coordination.QueueOverview.Kind;
 import meridian.store.Operation;
 import meridian.store.Transaction;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

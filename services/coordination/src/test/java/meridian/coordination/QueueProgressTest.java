@@ -22,6 +22,7 @@ import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.Machine;
 import meridian.base.Outcome.Refusal;
 import meridian.store.Reply;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

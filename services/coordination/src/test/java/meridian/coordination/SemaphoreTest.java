@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.Outcome.Refusal;
 import meridian.store.Reply;
 import meridian.store.StoreError;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -22,6 +22,7 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

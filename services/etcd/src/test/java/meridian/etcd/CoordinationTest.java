@@ -41,6 +41,7 @@ import meridian.protocol.ReleaseRequest;
 import meridian.protocol.SetLatchRequest;
 import meridian.protocol.SetPermitsRequest;
 import meridian.protocol.Value;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -19,6 +19,7 @@ import meridian.server.Sockets;
 import meridian.store.KeyValue;
 import meridian.store.Reply;
 import meridian.store.Result;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -26,6 +26,7 @@ import meridian.protocol.AcquireRequest;
 import meridian.protocol.CoordinationGrpc;
 import meridian.store.Reply;
 import meridian.store.StoreError;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -40,6 +40,7 @@ import meridian.server.Sockets;
 import meridian.server.TlsFiles;
 import meridian.store.Reply;
 import meridian.store.Result;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -14,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import meridian.testkit.Await;
 import org.jspecify.annotations.Nullable;
 
 /** A watch stream whose responses are taken one by one. Reads automatically unless set to manual flow control. */

@@ -1,6 +1,6 @@
 package meridian.files;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import java.util.List;
 import meridian.access.AccessKey;

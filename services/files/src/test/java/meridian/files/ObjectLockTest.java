@@ -1,7 +1,7 @@
 package meridian.files;
 
 import static meridian.files.Sdk.refused;
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package meridian.files;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,8 +20,8 @@ import meridian.base.Machine;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.terminal.ClusterCommands;
-import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;

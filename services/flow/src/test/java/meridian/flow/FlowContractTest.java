@@ -1,6 +1,6 @@
 package meridian.flow;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import java.net.http.HttpResponse;
 import java.util.List;

@@ -5,7 +5,7 @@ import static meridian.kafka.KafkaClients.createTopic;
 import static meridian.kafka.KafkaClients.producer;
 import static meridian.kafka.KafkaClients.read;
 import static meridian.kafka.KafkaClients.settings;
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;

@@ -1,6 +1,6 @@
 package meridian.postgres;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -1,6 +1,6 @@
 package meridian.registry;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;

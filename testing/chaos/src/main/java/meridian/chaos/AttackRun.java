@@ -19,12 +19,13 @@ import meridian.chaos.attack.Attack;
 import meridian.chaos.attack.Attacker;
 import meridian.chaos.attack.LegitimateClient;
 import meridian.chaos.attack.Target;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.StoreClient;
 import meridian.protocol.AccessGrpc;
 import meridian.protocol.CreateTokenRequest;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 
 /**
@@ -107,7 +108,7 @@ final class AttackRun implements AutoCloseable {
     }
 
     private void awaitService() {
-        Await.pause(REST);
+        Threads.sleep(REST);
         Await.until(
                 "all protocols are served",
                 READY_MAX,

@@ -20,6 +20,7 @@ import meridian.chaos.load.WorkloadKind;
 import meridian.chaos.report.Incident;
 import meridian.chaos.report.ReportFolder;
 import meridian.chaos.report.Summary;
+import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 
 /** A chaos run: the rounds of its phases, and its report. */
@@ -57,7 +58,7 @@ final class ChaosRun {
         head().forEach(out);
         try {
             experiment.run(this::torment);
-        } catch (ChaosFailure failure) {
+        } catch (ChaosFailure | Await.TimedOut failure) {
             throw new ChaosFailure(failure.getMessage() + "\nReport: " + report.path(), failure);
         }
     }

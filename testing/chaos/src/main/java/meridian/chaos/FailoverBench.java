@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.fault.Outage;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -34,7 +34,7 @@ final class FailoverBench implements Callable<Integer> {
             System.out.println(leader.id() + " killed; writes succeeded again after " + outage.toMillis() + " ms");
             outages.add(outage);
             cluster.calm();
-            Await.pause(REST);
+            Threads.sleep(REST);
         }
         return outages;
     }

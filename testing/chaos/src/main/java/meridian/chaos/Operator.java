@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import meridian.base.NodeId;
-import meridian.chaos.base.Await;
 import meridian.chaos.load.StoreClient;
+import meridian.testkit.Await;
 
 /** Changes the cluster's membership through one node, retrying until the change is visible. */
 public final class Operator implements AutoCloseable {

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.NodeId;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.host.IsolatedHost;
@@ -17,6 +16,7 @@ import meridian.chaos.host.Network;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.StoreClient;
+import meridian.testkit.Await;
 
 /** A cluster of nodes, each a process with its own folder and ports. */
 public final class ProcessCluster implements AutoCloseable {

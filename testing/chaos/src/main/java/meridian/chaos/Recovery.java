@@ -2,10 +2,10 @@ package meridian.chaos;
 
 import java.time.Duration;
 import java.util.List;
-import meridian.chaos.base.Await;
 import meridian.chaos.fault.Outage;
 import meridian.chaos.load.Timeline;
 import meridian.chaos.load.Workload;
+import meridian.testkit.Await;
 
 /**
  * Liveness check after the faults: every node must become ready and accept writes, and every client must make progress.

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.FaultInjector;
 import meridian.chaos.load.AvailabilityProbe;
@@ -112,19 +112,19 @@ final class Round {
                         Stream.of(BETWEEN_FAULTS.multipliedBy(plan.slowdown() - 1L)),
                         workloads.stream().map(Workload::quietTime))
                 .max(Duration::compareTo)
-                .ifPresent(Await::pause);
+                .ifPresent(Threads::sleep);
     }
 
     private void torment(List<Workload> workloads) {
         FaultInjector saboteur = new FaultInjector(cluster, workloads, timeline, randomness.fork());
         workloads.forEach(Workload::start);
-        Await.pause(BETWEEN_FAULTS);
+        Threads.sleep(BETWEEN_FAULTS);
         for (Fault fault : plan.faults()) {
             awaitQuietTime(workloads);
             workloads.forEach(Workload::awaitReplicas);
             workloads.forEach(Workload::refresh);
             log.accept(saboteur.inject(fault));
-            Await.pause(BETWEEN_FAULTS);
+            Threads.sleep(BETWEEN_FAULTS);
         }
     }
 

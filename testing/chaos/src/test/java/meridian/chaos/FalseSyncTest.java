@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.PowerLoss;
 import meridian.chaos.host.Mechanism;
@@ -35,7 +35,7 @@ class FalseSyncTest {
     /** The nodes lose all writes since their bootstrap; the bootstrap itself must survive. */
     private static String losePower(FaultContext scene) {
         scene.nodes().forEach(node -> scene.host(node).disk().sync());
-        Await.pause(UNSYNCED);
+        Threads.sleep(UNSYNCED);
         return new PowerLoss(FaultContext::nodes).inject(scene);
     }
 }

@@ -13,7 +13,8 @@ import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.chaos.Commands.Command;
 import meridian.chaos.Experiment.Setting;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -74,7 +75,7 @@ class LockCommandTest {
         NodeProcess first = setting.cluster().nodes().getFirst();
         first.kill();
         // Longer than its lease lives without a renewal.
-        Await.pause(Duration.ofSeconds(12));
+        Threads.sleep(Duration.ofSeconds(12));
         assertThat(command.isAlive()).isTrue();
         setting.cluster().calm();
         open(setting, "on");

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import meridian.chaos.Round.Plan;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
 import meridian.chaos.fault.Faults;
 import meridian.chaos.load.WorkloadKind;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

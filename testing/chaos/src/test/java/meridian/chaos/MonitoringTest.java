@@ -17,11 +17,10 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import meridian.chaos.base.Await;
-import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.host.Command;
 import meridian.chaos.host.Needs;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,7 +102,7 @@ class MonitoringTest {
                 load.goOn();
                 return queries.stream().allMatch(prometheus::knows);
             });
-        } catch (ChaosFailure _) {
+        } catch (Await.TimedOut _) {
             assertThat(queries.stream().filter(query -> !prometheus.knows(query)))
                     .as("queries that find nothing")
                     .isEmpty();

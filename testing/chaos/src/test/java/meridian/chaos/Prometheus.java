@@ -15,9 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.host.ChildLauncher;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 
 /** Prometheus itself, as a process that listens on loopback only. */

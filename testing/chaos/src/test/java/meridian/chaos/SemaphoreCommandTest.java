@@ -13,7 +13,8 @@ import java.util.List;
 import meridian.base.Bytes;
 import meridian.chaos.Commands.Command;
 import meridian.chaos.Experiment.Setting;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -119,7 +120,7 @@ class SemaphoreCommandTest {
         Await.until("two stand in line", TIMEOUT, () -> attempts(setting).size() == 2);
         setting.cluster().nodes().getFirst().kill();
         // Longer than a lease lives without a renewal.
-        Await.pause(Duration.ofSeconds(12));
+        Threads.sleep(Duration.ofSeconds(12));
         assertThat(holder.isAlive()).isTrue();
         assertThat(waiting.output()).isEmpty();
         setting.cluster().calm();

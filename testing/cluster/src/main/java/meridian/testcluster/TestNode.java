@@ -14,6 +14,7 @@ import meridian.node.Node;
 import meridian.node.NodeConfig;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
+import meridian.testkit.Await;
 
 /** A running node with its locked data folder. */
 record TestNode(NodeConfig config, DataFolder folder, Node node) implements AutoCloseable {

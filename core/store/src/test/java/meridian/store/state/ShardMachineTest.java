@@ -4,6 +4,7 @@ import static meridian.store.MachineFixture.bytes;
 import static meridian.store.MachineFixture.error;
 import static meridian.store.MachineFixture.revision;
 import static meridian.store.MachineFixture.value;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -11,8 +12,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -230,19 +229,12 @@ class ShardMachineTest {
                 MachineFixture.SMALL,
                 Machine.disk(),
                 new StoreMachine.Seed(KeyRange.from(bytes("m")), Optional.of(shard.machine())))) {
-            eventually(() -> child.sizes().onDisk() < 1 << 18);
+            await(true, () -> child.sizes().onDisk() < 1 << 18);
         }
     }
 
     private static void awaitSize(MachineFixture machine, long bytes) {
-        eventually(() -> machine.machine().size().equals(OptionalLong.of(bytes)));
-    }
-
-    private static void eventually(BooleanSupplier condition) {
-        while (!condition.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(1_000_000);
-        }
-        assertThat(condition.getAsBoolean()).isTrue();
+        await(true, () -> machine.machine().size().equals(OptionalLong.of(bytes)));
     }
 
     @Test

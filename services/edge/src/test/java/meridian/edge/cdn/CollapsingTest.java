@@ -1,6 +1,6 @@
 package meridian.edge.cdn;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;

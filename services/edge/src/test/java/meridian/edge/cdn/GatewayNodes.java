@@ -1,6 +1,6 @@
 package meridian.edge.cdn;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package meridian.edge.cdn;
 
-import static meridian.testcluster.Await.await;
+import static meridian.testkit.Await.await;
 
 import java.io.IOException;
 import java.nio.file.Path;

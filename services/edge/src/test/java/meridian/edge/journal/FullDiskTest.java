@@ -1,16 +1,14 @@
 package meridian.edge.journal;
 
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import meridian.base.Machine;
 import meridian.edge.request.Client;
 import meridian.edge.telemetry.AccessLog;
@@ -40,23 +38,17 @@ class FullDiskTest {
     }
 
     /** Until the test times out and is interrupted. */
-    private static void await(BooleanSupplier holds) {
-        while (!holds.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
-        }
-    }
-
     @Test
     void the_log_resumes_when_space_is_free_and_reports_dropped_lines() {
         // There is space for one line, and for a note about the dropped lines.
         AccessLogConfig config = new AccessLogConfig(FILE, AccessLogConfig.Format.JSON, 300, 2, 10);
         try (AccessLog log = AccessLog.open(config, disk, Machine.clock())) {
             log.ended(entry("first"));
-            await(() -> disk.size(FILE) > 0);
+            await(true, () -> disk.size(FILE) > 0);
             disk.fail(SimulatedDisk.Action.CREATE, FILE::equals, 1);
             disk.fail(SimulatedDisk.Action.WRITE, _ -> true, 1);
             log.ended(entry("second"));
-            await(() -> disk.exists(ASIDE));
+            await(true, () -> disk.exists(ASIDE));
             log.ended(entry("third"));
         }
         assertThat(lines(ASIDE)).first().asString().contains("first");

@@ -13,6 +13,7 @@ import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Network;
 import meridian.server.EventLoops;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

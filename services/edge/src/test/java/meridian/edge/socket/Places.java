@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import meridian.base.Invariant;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
+import meridian.testkit.Await;
 
 /** Sends every client to the first untried endpoint, and records the outcomes. */
 final class Places implements Destinations {

@@ -16,6 +16,7 @@ import javax.net.ssl.SSLSocket;
 import meridian.base.Machine;
 import meridian.base.Network;
 import meridian.server.EventLoops;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

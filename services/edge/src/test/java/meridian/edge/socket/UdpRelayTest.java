@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.server.EventLoops;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import meridian.base.Address;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
 
 /**
  * Attacks by an unauthenticated client, or a user with few or no permissions. Each takes some seconds and always terminates.
@@ -22,7 +22,7 @@ public enum Attack {
                 for (int i = 0; i < 30_000; i++) {
                     line.send(Frames.call(2 * i + 1, "/etcdserverpb.KV/Range", 7_000));
                 }
-                Await.pause(HOLD);
+                Threads.sleep(HOLD);
             }
         }
     },
@@ -266,7 +266,7 @@ public enum Attack {
                     // The node has closed this one; the next gets another connection.
                 }
             }
-            Await.pause(HOLD);
+            Threads.sleep(HOLD);
         } finally {
             for (RawConnection line : lines) {
                 line.close();

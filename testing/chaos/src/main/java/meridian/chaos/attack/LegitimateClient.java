@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.flow.FlowApi;
 import meridian.s3.ObjectName;
@@ -158,7 +158,7 @@ public final class LegitimateClient implements AutoCloseable {
                 if (served.getAsBoolean()) {
                     wait.responded(ticker);
                 }
-                Await.pause(EVERY);
+                Threads.sleep(EVERY);
             }
         });
     }

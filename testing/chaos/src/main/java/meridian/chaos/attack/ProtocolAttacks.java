@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Address;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
 import meridian.s3.ObjectName;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -56,7 +56,7 @@ final class ProtocolAttacks {
                 .start()
                 .onExit()
                 .join();
-        Await.pause(SUSPENSION);
+        Threads.sleep(SUSPENSION);
         broker.destroyForcibly();
     }
 

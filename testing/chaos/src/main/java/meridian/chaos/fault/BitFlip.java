@@ -5,9 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 
 /**
  * Flips a bit in a file of a stopped node. The node must refuse to start with recovery instructions, or serve normally;
@@ -24,7 +25,7 @@ record BitFlip() implements Injection {
         Damage damage = Damage.flip(scene.randomness().pick(files), scene.randomness());
         boolean started = start(scene, victim, damage);
         if (started) {
-            Await.pause(scene.hold());
+            Threads.sleep(scene.hold());
         }
         victim.kill();
         victim.wipe();

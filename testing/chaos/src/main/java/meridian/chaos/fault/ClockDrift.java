@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.WrongClock;
 
 /** Clock drift far beyond that of any real clock, until it is corrected. */
@@ -20,7 +20,7 @@ record ClockDrift() implements Injection {
         long percent = scene.randomness().between(PERCENT_MIN, PERCENT_MAX);
         WrongClock clock = scene.host(victim).clock();
         clock.drift(percent / HUNDRED);
-        Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
+        Threads.sleep(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         String outage = scene.awaitWrite(scene.nodes());
         clock.correct();
         return victim.id() + " at " + percent + " % of the correct rate; " + outage;

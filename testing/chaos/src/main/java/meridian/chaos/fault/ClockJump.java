@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.WrongClock;
 
 /** Steps a machine's clock, and later corrects it. The node may be restarted in between. */
@@ -20,7 +20,7 @@ record ClockJump() implements Injection {
         Duration jump = scene.randomness().chance(0.5) ? by : by.negated();
         WrongClock clock = scene.host(victim).clock();
         clock.jump(jump);
-        Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
+        Threads.sleep(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         boolean reset = scene.randomness().chance(0.5);
         if (reset) {
             victim.kill();

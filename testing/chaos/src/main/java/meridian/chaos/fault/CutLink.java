@@ -2,7 +2,7 @@ package meridian.chaos.fault;
 
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** One link is cut, in one direction or in both. */
 record CutLink(boolean bothWays) implements Injection {
@@ -15,7 +15,7 @@ record CutLink(boolean bothWays) implements Injection {
             scene.cluster().cut(to, from);
         }
         String outage = scene.awaitWrite(scene.nodes());
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         return from.id() + (bothWays ? " and " : " to ") + to.id() + "; " + outage;
     }
 }

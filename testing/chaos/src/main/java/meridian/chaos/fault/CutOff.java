@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /**
  * Partitions the leader from the majority, alone or with others. Clients query it while it may still believe that it
@@ -25,9 +25,9 @@ record CutOff() implements Injection {
         NodeProcess next = scene.cluster().awaitLeader(mainland);
         String outage = scene.awaitFailover(mainland);
         List<Thread> racers = scene.race(leader, "cut");
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         scene.cluster().healLinks();
-        Await.end(racers);
+        Threads.join(racers);
         return Kill.ids(island) + ", " + leader.id() + " replaced by " + next.id() + "; " + outage;
     }
 

@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.testkit.Await;
 
 /** A disk on which all I/O fails, also on open files. The node restarts with what was synced. */
 record FailingDisk() implements Injection {

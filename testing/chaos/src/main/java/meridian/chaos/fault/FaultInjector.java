@@ -10,6 +10,7 @@ import meridian.chaos.load.Timeline.FaultPeriod;
 import meridian.chaos.load.Timeline.Stretch;
 import meridian.chaos.load.Workload;
 import meridian.chaos.report.Incident;
+import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 
 /** Injects faults one at a time, and ensures that each is healed. */
@@ -38,7 +39,7 @@ public final class FaultInjector {
             String what = fault.injection().inject(scene);
             scene.cluster().calm();
             return what;
-        } catch (ChaosFailure failure) {
+        } catch (ChaosFailure | Await.TimedOut failure) {
             throw new ChaosFailure(fault + ": " + failure.getMessage(), failure);
         }
     }

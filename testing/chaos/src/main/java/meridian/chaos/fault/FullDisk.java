@@ -3,7 +3,8 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 
 /** A full disk. Its node may exit, but must not hang once space is free again. */
 record FullDisk() implements Injection {
@@ -15,10 +16,10 @@ record FullDisk() implements Injection {
         NodeProcess victim = scene.any();
         scene.host(victim).disk().fill();
         String outage = scene.awaitWrite(scene.cluster().others(victim));
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         scene.host(victim).disk().free();
         // A node whose write has just failed takes a while to exit.
-        Await.pause(MAKE_UP_ITS_MIND);
+        Threads.sleep(MAKE_UP_ITS_MIND);
         Await.until(
                 victim.id() + " serves again or exits, now that there is space on its disk",
                 VERDICT_MAX,

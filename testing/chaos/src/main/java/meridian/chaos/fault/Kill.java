@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** SIGKILL. If the quorum is lost, the victims are restarted at once. */
 record Kill(Function<FaultContext, List<NodeProcess>> victims) implements Injection {
@@ -17,7 +17,7 @@ record Kill(Function<FaultContext, List<NodeProcess>> victims) implements Inject
             return ids(killed) + "; " + scene.awaitWrite(scene.nodes());
         }
         String result = ids(killed) + "; " + scene.awaitWrite(scene.without(killed));
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         return result;
     }
 

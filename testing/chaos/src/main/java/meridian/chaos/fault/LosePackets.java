@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.Network;
 
 /** Packet loss on all links of one node. */
@@ -22,7 +22,7 @@ record LosePackets() implements Injection {
             network.lose(victim.id().name(), other.id().name(), percent);
             network.lose(other.id().name(), victim.id().name(), percent);
         }
-        Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
+        Threads.sleep(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         scene.cluster().healLinks();
         return victim.id() + ", " + percent + " %; " + scene.awaitWrite(scene.nodes());
     }

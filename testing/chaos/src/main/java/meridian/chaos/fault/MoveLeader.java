@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.Operator;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** A requested leadership transfer. */
 record MoveLeader() implements Injection {
@@ -16,7 +16,7 @@ record MoveLeader() implements Injection {
             confirmed = operator.moveLeader(next.id());
         }
         String outage = scene.awaitWrite(scene.nodes());
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         return leader.id() + " to " + next.id() + (confirmed ? "; " : ", which was not confirmed; ") + outage;
     }
 }

@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
 import meridian.chaos.load.Reply;
 import meridian.chaos.load.StoreClient;
+import meridian.testkit.Await;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 

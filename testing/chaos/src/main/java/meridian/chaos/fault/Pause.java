@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Function;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /**
  * SIGSTOP of the leader. Clients query it while it is paused; when it resumes it must not respond from stale state.
@@ -22,11 +22,11 @@ record Pause(Function<FaultContext, Duration> length) implements Injection {
         leader.pause();
         NodeProcess next = scene.cluster().awaitLeader(others);
         String outage = scene.awaitFailover(others);
-        Await.pause(length.apply(scene));
+        Threads.sleep(length.apply(scene));
         List<Thread> racers = scene.race(leader, "resume");
-        Await.pause(RACE_LEAD);
+        Threads.sleep(RACE_LEAD);
         leader.resume();
-        Await.end(racers);
+        Threads.join(racers);
         return leader.id() + ", replaced by " + next.id() + "; " + outage;
     }
 }

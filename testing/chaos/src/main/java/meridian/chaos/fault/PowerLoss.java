@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Function;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** Power loss: unsynced data is lost, but acknowledged writes must survive. */
 public record PowerLoss(Function<FaultContext, List<NodeProcess>> victims) implements Injection {
@@ -16,7 +16,7 @@ public record PowerLoss(Function<FaultContext, List<NodeProcess>> victims) imple
         String outage = "";
         if (dark.size() <= scene.minority()) {
             outage = "; " + scene.awaitWrite(scene.without(dark));
-            Await.pause(scene.hold());
+            Threads.sleep(scene.hold());
         }
         dark.forEach(NodeProcess::start);
         return Kill.ids(dark) + outage + "; after power was back, " + scene.awaitWrite(scene.nodes());

@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.util.List;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** Faults of a whole region. */
 enum RegionFault implements Injection {
@@ -26,7 +26,7 @@ enum RegionFault implements Injection {
             case ONE_WAY -> cut(inside, in(other, scene), scene);
         }
         String outage = this == ONE_WAY ? scene.awaitWrite(scene.nodes()) : scene.awaitFailover(outside);
-        Await.pause(scene.hold());
+        Threads.sleep(scene.hold());
         return region + (this == ONE_WAY ? " to " + other : "") + "; " + outage;
     }
 

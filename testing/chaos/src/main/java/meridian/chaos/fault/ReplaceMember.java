@@ -5,7 +5,7 @@ import java.util.List;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.Operator;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /**
  * Removes a member permanently and adds an empty one, like the same machine with a new disk.
@@ -63,7 +63,7 @@ record ReplaceMember(Complication error) implements Injection {
             scene.cluster().cut(other, learner);
             scene.cluster().cut(learner, other);
         }
-        Await.pause(SILENCE);
+        Threads.sleep(SILENCE);
         learner.requireNoCrash();
         scene.cluster().healLinks();
     }

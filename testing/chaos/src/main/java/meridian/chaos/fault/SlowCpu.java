@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.CpuLimit;
 
 /** CPU starvation: one node gets only a fraction of a core. */
@@ -20,7 +20,7 @@ record SlowCpu() implements Injection {
         long percent = scene.randomness().between(PERCENT_MIN, PERCENT_MAX);
         CpuLimit cpu = scene.host(victim).cpu();
         cpu.hold(percent / HUNDRED);
-        Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
+        Threads.sleep(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         cpu.release();
         return victim.id() + " to " + percent + " % of a core; " + scene.awaitWrite(scene.nodes());
     }

@@ -3,7 +3,7 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /** WAN latency on all links of one node. */
 record SlowLinks() implements Injection {
@@ -22,7 +22,7 @@ record SlowLinks() implements Injection {
             scene.cluster().slow(victim, other, delay, jitter);
             scene.cluster().slow(other, victim, delay, jitter);
         }
-        Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
+        Threads.sleep(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         scene.cluster().healLinks();
         String outage = scene.awaitWrite(scene.nodes());
         return victim.id() + " by " + delay.toMillis() + " ms and up to " + jitter.toMillis() + " more; " + outage;

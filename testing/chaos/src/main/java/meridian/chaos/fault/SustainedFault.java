@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.host.Network;
 
 /** Network faults that last long enough for a failure detector to declare a member dead. */
@@ -34,7 +34,7 @@ enum SustainedFault implements Injection {
         } else {
             network.cut(victim.id().name(), other);
         }
-        Await.pause(LENGTH);
+        Threads.sleep(LENGTH);
         network.heal();
         return (this == LOSS ? "all links" : victim.id() + " to " + other) + "; " + scene.awaitWrite(scene.nodes());
     }

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
 
 /**
  * A system command that runs to completion.
@@ -55,7 +55,7 @@ public record Command(List<String> line, String input, Duration max) {
         long begin = TICKER.nanos();
         Result result = attempt();
         while (result.code() != 0 && TICKER.since(begin).compareTo(timeout) < 0) {
-            Await.pause(BETWEEN_ATTEMPTS);
+            Threads.sleep(BETWEEN_ATTEMPTS);
             result = attempt();
         }
         result.orThrow();

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Locale;
 import meridian.base.Invariant;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,7 +79,7 @@ public final class WrongClock {
 
     private void step() {
         while (drifts(Thread.currentThread())) {
-            Await.pause(STEP);
+            Threads.sleep(STEP);
         }
     }
 

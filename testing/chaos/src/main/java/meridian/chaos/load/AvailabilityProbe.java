@@ -3,7 +3,7 @@ package meridian.chaos.load;
 import java.time.Duration;
 import java.util.List;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 
@@ -40,7 +40,7 @@ public final class AvailabilityProbe implements AutoCloseable {
             } else {
                 node.retryNow();
             }
-            Await.pause(interval);
+            Threads.sleep(interval);
         }
     }
 

@@ -3,6 +3,7 @@ package meridian.chaos.load;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import meridian.chaos.base.ChaosFailure;
+import meridian.testkit.Await;
 
 /**
  * A checker's result.
@@ -15,7 +16,7 @@ public record Finding(String checker, String problem) {
         try {
             check.run();
             return new Finding(checker, "");
-        } catch (AssertionError | ChaosFailure e) {
+        } catch (AssertionError | ChaosFailure | Await.TimedOut e) {
             return new Finding(checker, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             return new Finding(checker, e.toString());

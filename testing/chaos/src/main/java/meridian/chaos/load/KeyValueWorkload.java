@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 
@@ -94,7 +95,7 @@ public final class KeyValueWorkload implements Workload {
 
     private void stopClients() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     /** For stores without a change history: reads every key ever used through each client. */

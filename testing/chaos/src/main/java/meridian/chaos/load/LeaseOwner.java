@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.LeaseHistory.Farewell;
 import meridian.chaos.load.LeaseHistory.Renewal;
 import meridian.testkit.SeededRandomness;
@@ -55,7 +55,7 @@ final class LeaseOwner implements Runnable {
                 timeline.responded(requested, true);
                 live(lease, requested);
             } else {
-                Await.pause(PAUSE_AFTER_FAILURE);
+                Threads.sleep(PAUSE_AFTER_FAILURE);
             }
         }
     }
@@ -90,7 +90,7 @@ final class LeaseOwner implements Runnable {
     private void keepAlive(Bytes key, long lease) {
         Duration end = timeline.now().plus(randomness.between(LIFE_MIN, LIFE_MAX));
         while (!over.getAsBoolean() && timeline.now().compareTo(end) < 0) {
-            Await.pause(RENEW_EVERY);
+            Threads.sleep(RENEW_EVERY);
             long requested = timeline.nanos();
             switch (anyNode().renew(lease, TIMEOUT)) {
                 case Reply.Responded<Boolean>(Boolean alive, long _) -> {

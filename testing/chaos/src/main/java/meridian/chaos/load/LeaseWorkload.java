@@ -7,10 +7,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
-import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.LeaseChecker.Calamity;
+import meridian.testkit.Await;
 
 /** Owners of leases with one key each, which renew them on any node until they revoke or abandon them. */
 public final class LeaseWorkload implements Workload {
@@ -61,14 +61,14 @@ public final class LeaseWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
         Duration max = LeaseOwner.TIME_TO_LIVE.plus(LATE_MAX);
         StoreClient any = connections.getFirst();
         any.retryNow();
         try {
             Await.until(
                     "all leased keys expire", max, () -> any.keys(stage.own()).isEmpty());
-        } catch (ChaosFailure _) {
+        } catch (Await.TimedOut _) {
             leftOver =
                     any.keys(stage.own()) + " are still there " + max.toSeconds() + " s after their owners had stopped";
         }

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.check.LockChecker;
 
@@ -88,7 +88,7 @@ final class LockUser implements Runnable {
             } catch (StatusRuntimeException _) {
                 // The request failed.
             }
-            Await.pause(PAUSE_AFTER_FAILURE);
+            Threads.sleep(PAUSE_AFTER_FAILURE);
         }
     }
 
@@ -108,11 +108,11 @@ final class LockUser implements Runnable {
             notes.add(held);
             if (++holds % SLEEPS_EVERY == 2) {
                 awake.set(false);
-                Await.pause(ASLEEP);
+                Threads.sleep(ASLEEP);
             }
             for (long left = randomness.between(1, WRITES_MAX); left > 0; left--) {
                 write(held);
-                Await.pause(randomness.between(WORK_MIN, WORK_MAX));
+                Threads.sleep(randomness.between(WORK_MIN, WORK_MAX));
             }
             release(held, lease);
         } finally {
@@ -125,7 +125,7 @@ final class LockUser implements Runnable {
         while (awake.get()) {
             StoreClient node = own.pick(nodes);
             Thread.ofVirtual().start(() -> node.renew(lease, TIMEOUT));
-            Await.pause(RENEW_EVERY);
+            Threads.sleep(RENEW_EVERY);
         }
     }
 

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.check.LockChecker.Completion;
 
@@ -88,7 +88,7 @@ public final class LockWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

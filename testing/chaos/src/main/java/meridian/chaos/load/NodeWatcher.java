@@ -13,8 +13,9 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.base.Threads;
+import meridian.testkit.Await;
 import meridian.testkit.check.WatchChecker.Batch;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,7 @@ final class NodeWatcher implements AutoCloseable {
     private void keepOpen() {
         while (!closed) {
             nudge();
-            Await.pause(ASK_PROGRESS);
+            Threads.sleep(ASK_PROGRESS);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Machine;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.ReplicaStatus;
@@ -21,6 +21,7 @@ import meridian.protocol.ShardStatus;
 import meridian.protocol.SpacesGrpc;
 import meridian.protocol.SplitShardRequest;
 import meridian.protocol.SurveyRequest;
+import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 
 /** The workloads of transactions and watches in a sharded space, whose shards split between their keys and move meanwhile. */
@@ -105,7 +106,7 @@ final class ShardsWorkload implements Workload {
                 "watch/k1",
                 "watch/k2",
                 "watch/k5");
-        for (; !over; Await.pause(INTERVAL)) {
+        for (; !over; Threads.sleep(INTERVAL)) {
             Endpoint node = random.pick(stage.endpoints());
             try {
                 shards(node);
@@ -143,7 +144,7 @@ final class ShardsWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(List.of(operator));
+        Threads.join(List.of(operator));
         awaitReplicas();
         workloads.forEach(Workload::stop);
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.base.Machine;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SetHomeRequest;
@@ -75,7 +75,7 @@ public final class SpacesWorkload implements Workload {
         SpacesWorkload workload = new SpacesWorkload(stage);
         SeededRandomness random = stage.randomness().fork();
         workload.movers.add(Thread.ofVirtual().unstarted(() -> {
-            for (; !workload.over; Await.pause(MOVE_INTERVAL)) {
+            for (; !workload.over; Threads.sleep(MOVE_INTERVAL)) {
                 workload.move(random);
             }
         }));
@@ -153,7 +153,7 @@ public final class SpacesWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(movers);
+        Threads.join(movers);
         awaitReplicas();
         all().forEach(Workload::stop);
     }

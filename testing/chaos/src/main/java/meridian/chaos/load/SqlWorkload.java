@@ -6,10 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.postgres.SqlApi;
+import meridian.testkit.Await;
 
 /** Two {@link SqlClient}s on each node, in a database that is placed by default. */
 final class SqlWorkload implements Workload {
@@ -73,7 +74,7 @@ final class SqlWorkload implements Workload {
     public void stop() {
         awaitReplicas();
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
         Await.until("the last read", READY_MAX, client(stage.endpoints().getFirst())::readAllLists);
     }
 

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Workload.Count;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.check.StalenessChecker;
@@ -98,7 +98,7 @@ final class StalenessWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend.Step;
 import meridian.testkit.SeededRandomness;
@@ -92,7 +92,7 @@ final class TransactionClient implements Runnable {
             use.of(found.getKvsList());
         } else {
             node.retryNow();
-            Await.pause(PAUSE_AFTER_FAILURE);
+            Threads.sleep(PAUSE_AFTER_FAILURE);
         }
     }
 

@@ -3,7 +3,7 @@ package meridian.chaos.load;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 
 /**
  * Clients that append to lists and transfer money in transactions, on any node. The checks do not rely on revisions.
@@ -44,7 +44,7 @@ public final class TransactionWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

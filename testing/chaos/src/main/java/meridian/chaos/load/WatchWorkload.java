@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.testkit.check.WatchChecker;
 
 /**
@@ -77,7 +77,7 @@ public final class WatchWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

@@ -4,13 +4,13 @@ import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import meridian.chaos.base.Await;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.DeleteSpaceRequest;
 import meridian.protocol.ReplicaStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SpacesGrpc;
 import meridian.protocol.SurveyRequest;
+import meridian.testkit.Await;
 
 /** Creates a space, and waits until it can tolerate the next fault. */
 public record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {

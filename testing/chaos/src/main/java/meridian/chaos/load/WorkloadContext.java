@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.testkit.SeededRandomness;
 
 /**
@@ -57,7 +57,7 @@ public record WorkloadContext(
     }
 
     public void think(Duration usual) {
-        Await.pause(thinkTime(usual));
+        Threads.sleep(thinkTime(usual));
     }
 
     /** The address of this process that the nodes reach. */

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import meridian.chaos.base.Await;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Test;
 
 class ChildLauncherTest {

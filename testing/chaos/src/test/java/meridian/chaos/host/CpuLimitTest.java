@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import meridian.chaos.base.Await;
+import meridian.testkit.Await;
 
 /** Programs that tests start, and waiting for what they do. */
 final class Programs {

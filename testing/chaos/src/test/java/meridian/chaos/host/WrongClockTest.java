@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
+import meridian.testkit.Await;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.chaos.base.Await;
+import meridian.chaos.base.Threads;
 import meridian.client.Bytes;
 import meridian.client.LockHold;
 import meridian.client.Meridian;
@@ -66,7 +66,7 @@ public final class ClientLockUser implements Runnable {
             try (Session session = client.openSession(LEASE)) {
                 live(session);
             } catch (MeridianException _) {
-                Await.pause(PAUSE_AFTER_FAILURE);
+                Threads.sleep(PAUSE_AFTER_FAILURE);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
@@ -89,7 +89,7 @@ public final class ClientLockUser implements Runnable {
             }
             for (long left = randomness.between(1, WRITES_MAX); left > 0; left--) {
                 write(hold);
-                Await.pause(randomness.between(WORK_MIN, WORK_MAX));
+                Threads.sleep(randomness.between(WORK_MIN, WORK_MAX));
             }
         }
     }

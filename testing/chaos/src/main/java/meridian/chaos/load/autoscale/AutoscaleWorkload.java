@@ -21,9 +21,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -33,6 +33,7 @@ import meridian.chaos.load.WorkloadContext;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.HttpJson;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 
 /**
@@ -137,7 +138,7 @@ public final class AutoscaleWorkload implements Workload {
         threads.add(Thread.ofVirtual().start(() -> {
             while (!over) {
                 step.run();
-                Await.pause(INTERVAL);
+                Threads.sleep(INTERVAL);
             }
         }));
     }
@@ -193,7 +194,7 @@ public final class AutoscaleWorkload implements Workload {
     @Override
     public void stop() {
         over = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

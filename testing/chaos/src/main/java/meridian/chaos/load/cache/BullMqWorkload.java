@@ -15,7 +15,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import meridian.cache.cli.RespClient;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.host.ChildLauncher;
@@ -24,6 +23,7 @@ import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
+import meridian.testkit.Await;
 
 /** Runs {@code bullmq.cjs} against a persistent cache. Every acknowledged job has to be completed in the end. */
 public final class BullMqWorkload implements Workload {

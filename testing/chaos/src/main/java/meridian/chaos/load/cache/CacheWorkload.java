@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.net.SocketFactory;
 import meridian.base.Bytes;
 import meridian.cache.cli.RespClient;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -27,6 +27,7 @@ import meridian.chaos.load.Timeline.FaultPeriod;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
+import meridian.testkit.Await;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;
 import meridian.testkit.KeyValueModel.Input;
@@ -166,7 +167,7 @@ public final class CacheWorkload implements Workload {
     @Override
     public void stop() {
         over.countDown();
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

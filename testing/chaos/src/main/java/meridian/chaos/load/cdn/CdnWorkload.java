@@ -32,9 +32,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -44,6 +44,7 @@ import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
 import meridian.command.HttpJson;
+import meridian.testkit.Await;
 import meridian.testkit.KeyValueModel;
 import meridian.testkit.SeededRandomness;
 
@@ -108,7 +109,7 @@ public final class CdnWorkload implements Workload {
         try (exchange) {
             String object = exchange.getRequestURI().getPath().split("/", -1)[1];
             byte[] body = body(object, versions(object).current.get()).getBytes(StandardCharsets.UTF_8);
-            Await.pause(ORIGIN_DELAY);
+            Threads.sleep(ORIGIN_DELAY);
             exchange.getResponseHeaders().add("Cache-Control", "max-age=86400");
             exchange.getResponseHeaders().add("Surrogate-Key", object);
             exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, body.length);
@@ -245,7 +246,7 @@ public final class CdnWorkload implements Workload {
     @Override
     public void stop() {
         isOver = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

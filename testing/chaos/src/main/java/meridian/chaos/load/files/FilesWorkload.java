@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -29,6 +28,7 @@ import meridian.protocol.CreateTokenRequest;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
+import meridian.testkit.Await;
 
 /**
  * The clients of {@link KeyValueWorkload} over S3. After each fault every referenced chunk must get three replicas

@@ -21,9 +21,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -31,6 +31,7 @@ import meridian.chaos.load.StoreClient;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
+import meridian.testkit.Await;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.check.LogChecker;
 import meridian.testkit.check.LogChecker.Read;
@@ -295,9 +296,9 @@ public final class KafkaWorkload implements Workload {
     @Override
     public void stop() {
         over.countDown();
-        Await.end(producers);
+        Threads.join(producers);
         complete.countDown();
-        Await.end(relays);
+        Threads.join(relays);
     }
 
     @Override

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -111,9 +111,9 @@ public final class MessagingWorkload implements Workload {
     public void stop() {
 
         recording = false;
-        Await.pause(MessagingChecker.TRANSIT);
+        Threads.sleep(MessagingChecker.TRANSIT);
         close();
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Bytes;
-import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
 import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Finding;
@@ -34,6 +34,7 @@ import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
 import meridian.command.HttpJson;
 import meridian.command.Json;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 import meridian.testkit.SeededRandomness;
 import org.xbill.DNS.DClass;
@@ -116,7 +117,7 @@ public final class RegistryWorkload implements Workload {
         threads.add(Thread.ofVirtual().start(() -> {
             while (!isOver) {
                 attempt(step);
-                Await.pause(pause);
+                Threads.sleep(pause);
             }
         }));
     }
@@ -163,7 +164,7 @@ public final class RegistryWorkload implements Workload {
         int port = instance.getAddress().getPort();
         try {
             register(instance, node);
-            Await.pause(life);
+            Threads.sleep(life);
         } finally {
             instance.stop(0);
             running.remove(port);
@@ -232,7 +233,7 @@ public final class RegistryWorkload implements Workload {
     public void stop() {
 
         isOver = true;
-        Await.end(threads);
+        Threads.join(threads);
     }
 
     @Override
