@@ -53,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * An error that would have stopped a node's process fails {@link #close}.
+ * An error that would have stopped a node's process, or an uncaught exception in one of its threads, fails {@link #close}.
  */
 public final class TestCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
@@ -63,8 +63,8 @@ public final class TestCluster implements AutoCloseable {
     static final String DATA = "data";
     static final ObjectMapper YAML = new YAMLMapper();
 
-    /** An uncaught exception does not tell which node it belongs to, so it fails all clusters that are open. */
-    private static final Set<TestCluster> OPEN = ConcurrentHashMap.newKeySet();
+    /** The cluster that a thread works for. Threads inherit it from the test that opened the cluster, or from a node's start. */
+    private static final InheritableThreadLocal<TestCluster> OWNER = new InheritableThreadLocal<>();
 
     private final Path home;
     private final List<Component<?>> components;
@@ -107,7 +107,7 @@ public final class TestCluster implements AutoCloseable {
     static TestCluster open(Path home, List<Component<?>> components, Runnable cleanup) {
         TestCluster cluster = new TestCluster(home, components, cleanup);
         Thread.setDefaultUncaughtExceptionHandler(TestCluster::uncaught);
-        OPEN.add(cluster);
+        OWNER.set(cluster);
         try {
             cluster.start();
             return cluster;
@@ -118,9 +118,11 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Runs on the thread that has failed. */
     private static void uncaught(Thread thread, Throwable error) {
         LOG.error("Thread {} died", thread.getName(), error);
-        OPEN.forEach(cluster -> cluster.fatal("Thread " + thread.getName() + " died", error));
+        Optional.ofNullable(OWNER.get())
+                .ifPresent(cluster -> cluster.fatal("Thread " + thread.getName() + " died", error));
     }
 
     private void fatal(String message, Throwable cause) {
@@ -177,6 +179,10 @@ public final class TestCluster implements AutoCloseable {
     /** A running node's store, and what its components provide. */
     public NodeContext node(int node) {
         return running(node).node().context();
+    }
+
+    public List<Integer> runningNodes() {
+        return running.keySet().stream().sorted().toList();
     }
 
     private TestNode running(int node) {
@@ -313,12 +319,13 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** The first failure interrupts the other tasks, which may be waiting for the failed one. */
-    private static void inParallel(List<Task> tasks) {
+    private void inParallel(List<Task> tasks) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             ExecutorCompletionService<Boolean> results = new ExecutorCompletionService<>(threads);
             for (Task task : tasks) {
                 results.submit(() -> {
+                    OWNER.set(this);
                     task.run();
                     return true;
                 });
@@ -343,7 +350,9 @@ public final class TestCluster implements AutoCloseable {
         try {
             stop();
         } finally {
-            OPEN.remove(this);
+            if (OWNER.get() == this) {
+                OWNER.remove();
+            }
         }
         cleanup.run();
         if (!fatalErrors.isEmpty()) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.KeyValue;
@@ -51,6 +52,23 @@ class TestClusterTest {
         cluster.node(0).fail("disk failed", new IllegalStateException());
 
         assertThatThrownBy(cluster::close).hasMessage("disk failed");
+    }
+
+    @Test
+    void an_uncaught_exception_fails_only_its_own_cluster() throws InterruptedException {
+        TestCluster faulty = TestCluster.start(1);
+        try (TestCluster _ = TestCluster.start(1)) {
+            Runnable bug = () -> {
+                throw new IllegalStateException("a bug");
+            };
+            CompletableFuture.supplyAsync(
+                            () -> Thread.startVirtualThread(bug),
+                            faulty.node(0).loops().group())
+                    .join()
+                    .join();
+
+            assertThatThrownBy(faulty::close).hasRootCauseMessage("a bug");
+        }
     }
 
     @Test
