@@ -21,6 +21,11 @@ class GreetingContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "Permission denied";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return Bytes.utf8("PUT /large HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1099511627776\r\n\r\n")
                 .array();

@@ -21,6 +21,11 @@ class CacheContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "NOAUTH|NOPERM|connection was closed|Connection reset|Broken pipe";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return Bytes.utf8("*2\r\n$4\r\nAUTH\r\n$536870912\r\n").array();
     }

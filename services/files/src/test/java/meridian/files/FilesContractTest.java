@@ -30,6 +30,11 @@ class FilesContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "InvalidAccessKeyId";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return Bytes.utf8("PUT /box/large HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1099511627776\r\n\r\n")
                 .array();

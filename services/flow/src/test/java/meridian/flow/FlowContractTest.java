@@ -44,6 +44,11 @@ class FlowContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "(?i)token|denied";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return Bytes.utf8(
                         "POST /copy/web HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n7ffffff0\r\n")

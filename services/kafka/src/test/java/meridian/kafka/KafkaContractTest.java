@@ -56,6 +56,11 @@ class KafkaContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "AuthorizationException|AuthenticationException";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return ByteBuffer.allocate(Integer.BYTES).putInt(Integer.MAX_VALUE).array();
     }

@@ -3,18 +3,17 @@ package meridian.messaging;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.component.Component;
 import meridian.terminal.ComponentContract;
 import org.junit.jupiter.api.Test;
 
-/** Messaging stores nothing. A write is a message that comes back, and a read sends the same message again. */
+/** Messaging stores nothing. A write is a message that comes back, and nothing is lost if messages reach every node. */
 class MessagingContractTest extends ComponentContract {
-    private final Map<String, String> sent = new HashMap<>();
+    private static final int MESSAGES = 200;
 
     @Override
     protected Component<?> component() {
@@ -24,6 +23,11 @@ class MessagingContractTest extends ComponentContract {
     @Override
     protected List<String> grants() {
         return List.of("readwrite authenticated --on subject");
+    }
+
+    @Override
+    protected String revocationError() {
+        return "Authentication Revoked|Permissions Violation";
     }
 
     @Override
@@ -37,14 +41,13 @@ class MessagingContractTest extends ComponentContract {
         return new ComponentContract.Client() {
             @Override
             public void write(String key, String value) {
-                sent.put(key, value);
-                assertThat(read(key)).contains(value);
+                wire.send("SUB " + key + " 1|UNSUB 1 1|" + Wire.pub(key, value));
+                assertThat(wire.payload()).isEqualTo(value);
             }
 
             @Override
             public Optional<String> read(String key) {
-                wire.send("SUB " + key + " 1|UNSUB 1 1|" + Wire.pub(key, sent.getOrDefault(key, "")));
-                return Optional.of(wire.payload());
+                return Optional.empty();
             }
 
             @Override
@@ -52,6 +55,27 @@ class MessagingContractTest extends ComponentContract {
                 wire.close();
             }
         };
+    }
+
+    @Override
+    protected void assertNothingIsLost(int node) {
+        Nodes nodes = new Nodes(cluster());
+        for (int other : cluster().runningNodes()) {
+            assertDelivery(nodes, node, other);
+            assertDelivery(nodes, other, node);
+        }
+    }
+
+    /** Each message is published once, and must arrive once and in order. */
+    private static void assertDelivery(Nodes nodes, int from, int to) {
+        Wire subscriber = nodes.subscriber(to, "numbers");
+        nodes.sync(from, to);
+        List<String> numbers =
+                IntStream.range(0, MESSAGES).mapToObj(Integer::toString).toList();
+        Wire publisher = nodes.client(from);
+        numbers.forEach(number -> publisher.send(Wire.pub("numbers", number)));
+        numbers.forEach(number -> assertThat(subscriber.payload()).isEqualTo(number));
+        nodes.closeClients();
     }
 
     /** Both sides keep serving, and nothing is kept for the node's return. */

@@ -60,6 +60,11 @@ class PostgresContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "permission denied|terminating connection|I/O error";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return new byte[] {0x7f, -1, -1, -1, 0, 3, 0, 0};
     }

@@ -21,6 +21,11 @@ class RegistryContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "403: Permission denied";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return Bytes.utf8("PUT /v1/kv/a HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n7ffffff0\r\n")
                 .array();

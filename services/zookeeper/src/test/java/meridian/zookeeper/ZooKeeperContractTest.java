@@ -59,6 +59,11 @@ class ZooKeeperContractTest extends ComponentContract {
     }
 
     @Override
+    protected String revocationError() {
+        return "SessionExpired|ConnectionLoss|NoAuth|AuthFailed";
+    }
+
+    @Override
     protected byte[] oversizedRequest() {
         return new byte[] {0, 0x0f, -1, -1};
     }

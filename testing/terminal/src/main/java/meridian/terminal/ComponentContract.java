@@ -73,6 +73,9 @@ public abstract class ComponentContract {
     /** What {@code role grant} needs to let a user read and write. */
     protected abstract List<String> grants();
 
+    /** A regular expression for the error that a client gets once its token is revoked. */
+    protected abstract String revocationError();
+
     /** The beginning of a request that announces the largest size that the protocol allows. */
     protected abstract byte[] oversizedRequest();
 
@@ -125,15 +128,15 @@ public abstract class ComponentContract {
                 "it has no status");
     }
 
-    private ClusterCommands commands() {
+    protected final ClusterCommands commands() {
         return new ClusterCommands(cluster());
     }
 
-    private int port(int node) {
+    protected int port(int node) {
         return cluster().port(node, component().name());
     }
 
-    private void awaitReplication() {
+    protected final void awaitReplication() {
         commands().done("status --wait 120");
     }
 
@@ -154,7 +157,8 @@ public abstract class ComponentContract {
         }
     }
 
-    private void assertNothingIsLost(int node) {
+    /** Reads all acknowledged writes through the node. */
+    protected void assertNothingIsLost(int node) {
         try (Client client = connect(port(node), Optional.empty())) {
             assertThat(written.keySet())
                     .filteredOn(key -> !client.read(key).equals(Optional.ofNullable(written.get(key))))
@@ -164,10 +168,12 @@ public abstract class ComponentContract {
 
     @BeforeAll
     protected void start() {
+        boolean isRequired =
+                ClusterCommands.REQUIRED.stream().anyMatch(component().getClass()::isInstance);
         cluster = TestCluster.ofSize(3)
                 .with(ClusterCommands.REQUIRED)
                 .with(dependencies())
-                .with(component())
+                .with(isRequired ? List.of() : List.of(component()))
                 .settings(settings())
                 .start();
         prepare(commands());
@@ -231,13 +237,23 @@ public abstract class ComponentContract {
         ClusterCommands commands = commands();
         commands.enableAccessControl(grants().toArray(String[]::new));
         String token = commands.done("token create --user anna").strip();
-        try (Client client = connect(port(0), Optional.of(token))) {
+        String otherToken = commands.done("token create --user anna").strip();
+        try (Client client = connect(port(0), Optional.of(token));
+                Client other = connect(port(0), Optional.of(otherToken))) {
             write(client, "authenticated");
+            write(other, "authenticated");
             commands.done("token revoke " + token.split("_", -1)[1] + " --user anna");
-            await(true, () -> Assertions.catchThrowable(() -> write(client, "authenticated")) != null);
+
+            assertThat(await("a write to fail", () -> errorOfWrite(client), error -> !error.isEmpty()))
+                    .containsPattern(revocationError());
+            assertThat(errorOfWrite(other)).as("the error with a valid token").isEmpty();
         } finally {
             commands.disableAccessControl();
         }
+    }
+
+    private String errorOfWrite(Client client) {
+        return Objects.toString(Assertions.catchThrowable(() -> write(client, "authenticated")), "");
     }
 
     /** The server may discard input for a moment, so that its error reaches the client. If it kept it, the heap would run out. */

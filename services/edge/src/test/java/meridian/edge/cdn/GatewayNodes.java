@@ -20,12 +20,16 @@ final class GatewayNodes implements AutoCloseable {
 
     /** @param regions one for each node */
     GatewayNodes(String... regions) {
-        size = regions.length;
-        cluster = TestCluster.inRegions(regions)
+        this(TestCluster.inRegions(regions)
                 .with(ClusterCommands.REQUIRED)
                 .with(new GatewayComponent())
                 .settings("edge: {key: edge}")
-                .start();
+                .start());
+    }
+
+    GatewayNodes(TestCluster cluster) {
+        this.cluster = cluster;
+        size = cluster.runningNodes().size();
         commands = new ClusterCommands(cluster);
     }
 
