@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.base.Threads;
@@ -282,8 +283,11 @@ public final class KafkaWorkload implements Workload {
     }
 
     private static boolean isAtEnd(KafkaConsumer<String, String> consumer) {
-        return consumer.endOffsets(consumer.assignment()).entrySet().stream()
-                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+        return hasReached(consumer, consumer.endOffsets(consumer.assignment()));
+    }
+
+    private static boolean hasReached(KafkaConsumer<String, String> consumer, Map<TopicPartition, Long> offsets) {
+        return offsets.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
     private Map<String, Object> reading() {
@@ -377,7 +381,15 @@ public final class KafkaWorkload implements Workload {
                 new KafkaConsumer<>(reading(), new StringDeserializer(), new StringDeserializer())) {
             consumer.assign(partitions);
             consumer.seekToBeginning(partitions);
-            while (!isAtEnd(consumer)) {
+            // A request for offsets waits behind the consumer's pending fetch, for up to half a second. So not every
+            // poll may send one.
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            long start = Machine.ticker().nanos();
+            while (!hasReached(consumer, ends) || !isAtEnd(consumer)) {
+                if (Machine.ticker().since(start).compareTo(READY_MAX) > 0) {
+                    throw new ChaosFailure(
+                            "Read only " + read.size() + " messages of the partitions that end at " + ends);
+                }
                 for (ConsumerRecord<String, String> each : consumer.poll(POLL)) {
                     read.add(new Read(each.partition(), each.offset(), each.key(), Long.parseLong(each.value())));
                 }
