@@ -143,6 +143,8 @@ public record StoredLimits(List<Path> folders, List<String> buckets) {
                 + guard.basic()
                         .map(basic -> RATE_CLIENT_BYTES * basic.clientsMax() + THREAD_BYTES * basic.threads())
                         .orElse(0L)
-                + guard.jwt().map(jwt -> THREAD_BYTES * jwt.threads()).orElse(0L);
+                + guard.jwt()
+                        .map(jwt -> THREAD_BYTES * jwt.threads() + jwt.keysBytesMax())
+                        .orElse(0L);
     }
 }

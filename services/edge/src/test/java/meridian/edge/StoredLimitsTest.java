@@ -91,6 +91,9 @@ class StoredLimitsTest {
                 "routes: [{answer: {text: a}, guard: {basic: {users: users, clients-max: 2000000000}}}]",
                 "guard: {jwt: {keys: keys, issuers: a, audiences: a, threads: 100000}}",
                 "access-log: {file: a.log, waiting-max: 2000000000}",
+                "guard: {jwt: {keys: keys, issuers: a, audiences: a, keys-max: 1GiB}}",
+                "http: {kept-body-max: 1GiB}",
+                "http: {headers-max: 1GiB}",
                 "loops: {threads: 1000}"
             })
     void no_setting_takes_the_heap(String text) {
@@ -111,5 +114,11 @@ class StoredLimitsTest {
     void the_regular_expressions_of_a_text_are_limited_together() {
         assertThatThrownBy(() -> parse("guard: {deny-headers: [" + "{name: a, regex: 'a{999}'},".repeat(2000) + "]}"))
                 .hasMessageContaining("regular expressions");
+    }
+
+    @Test
+    void a_route_cannot_repeat_a_request_thousands_of_times() {
+        assertThatThrownBy(() -> parse("routes: [{redirect: {to: '/" + "{path}".repeat(10_000) + "'}}]"))
+                .hasMessageContaining("placeholders");
     }
 }

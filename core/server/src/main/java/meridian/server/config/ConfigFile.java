@@ -44,10 +44,12 @@ public final class ConfigFile implements Fields {
     /** Compiled, they take about 10 MiB. */
     private static final int CONFINED_REGEX_SIZE_MAX = 200_000;
 
+    private static final int CONFINED_LIMIT_FACTOR = 4;
+
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
 
     private final Path folder;
-    private final Function<Path, Optional<String>> pathRefusal;
+    private final Confinement confinement;
     private final Function<String, Optional<String>> environment;
     private final String path;
     private final int line;
@@ -57,16 +59,20 @@ public final class ConfigFile implements Fields {
     private final Map<String, Integer> lines = new LinkedHashMap<>();
     private final List<String> known = new ArrayList<>();
 
+    private record Confinement(Function<Path, Optional<String>> pathRefusal, boolean capsLimits) {
+        static final Confinement NONE = new Confinement(_ -> Optional.empty(), false);
+    }
+
     private ConfigFile(
             Path folder,
-            Function<Path, Optional<String>> pathRefusal,
+            Confinement confinement,
             Function<String, Optional<String>> environment,
             String path,
             int line,
             List<Problem> problems,
             References references) {
         this.folder = folder;
-        this.pathRefusal = pathRefusal;
+        this.confinement = confinement;
         this.environment = environment;
         this.path = path;
         this.line = line;
@@ -84,11 +90,12 @@ public final class ConfigFile implements Fields {
 
     /** @param environment the variables; the file's author can read them, so it must be the operator */
     public static <T> T read(String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
-        return draft(yaml, folder, _ -> Optional.empty(), environment, part).orThrow();
+        return draft(yaml, folder, Confinement.NONE, environment, part).orThrow();
     }
 
     /**
      * Reads a text whose author is not the operator. It has the limits of {@link #readUntrusted}, and one for its regular expressions.
+     * It may raise a count or a size whose name ends in {@code -max} only to four times the default.
      *
      * @param pathRefusal is asked about every value that is a path, and says why the text's author may not name it
      */
@@ -102,19 +109,20 @@ public final class ConfigFile implements Fields {
                 throw invalid(event.getStartMark(), "the regular expressions are too large together");
             }
         }
-        return draft(yaml, folder, pathRefusal, _ -> Optional.empty(), part).orThrow();
+        return draft(yaml, folder, new Confinement(pathRefusal, true), _ -> Optional.empty(), part)
+                .orThrow();
     }
 
     private static <T> Draft<T> draft(
             String yaml,
             Path folder,
-            Function<Path, Optional<String>> pathRefusal,
+            Confinement confinement,
             Function<String, Optional<String>> environment,
             Part<T> part) {
         List<Problem> problems = new ArrayList<>();
         References references = new References();
         try {
-            T value = new ConfigFile(folder, pathRefusal, environment, "", 1, problems, references)
+            T value = new ConfigFile(folder, confinement, environment, "", 1, problems, references)
                     .read(part, "", parse(yaml));
             problems.addAll(references.problems());
             problems.sort(Comparator.comparingInt(Problem::line));
@@ -134,7 +142,7 @@ public final class ConfigFile implements Fields {
     /** As above, but it throws only if the text is not YAML, exceeds those limits, or has too many problems. */
     public static <T> Draft<T> draftUntrusted(String yaml, Part<T> part) {
         parseUntrusted(yaml);
-        return draft(yaml, Path.of(""), _ -> Optional.empty(), _ -> Optional.empty(), part);
+        return draft(yaml, Path.of(""), Confinement.NONE, _ -> Optional.empty(), part);
     }
 
     static Node parseUntrusted(String yaml) {
@@ -189,7 +197,7 @@ public final class ConfigFile implements Fields {
             report(new Problem(begin, where + ": keys belong here, not '" + shown(node) + "'"));
             return Description.defaults(part);
         }
-        ConfigFile inner = new ConfigFile(folder, pathRefusal, environment, where, begin, problems, references);
+        ConfigFile inner = new ConfigFile(folder, confinement, environment, where, begin, problems, references);
         mapping.getValue().forEach(inner::take);
         int before = problems.size();
         try {
@@ -265,7 +273,19 @@ public final class ConfigFile implements Fields {
 
     @Override
     public <T> T value(String name, Kind<T> kind, String fallback, String meaning) {
-        return optional(name, kind, meaning).orElseGet(() -> kind.parser().apply(fallback));
+        T value = optional(name, kind, meaning).orElseGet(() -> kind.parser().apply(fallback));
+        if (confinement.capsLimits
+                && name.endsWith("-max")
+                && value instanceof Number limit
+                && kind.parser().apply(fallback) instanceof Number usual
+                && usual.longValue() > 0
+                && limit.longValue() > CONFINED_LIMIT_FACTOR * usual.longValue()) {
+            reportError(
+                    name,
+                    "may be at most " + CONFINED_LIMIT_FACTOR + " times its default of " + fallback
+                            + " here, so that the nodes cannot run out of memory");
+        }
+        return value;
     }
 
     @Override
@@ -307,7 +327,7 @@ public final class ConfigFile implements Fields {
                 text = fill(text).strip();
                 T value = kind.parser().apply(text);
                 if (value instanceof Path file) {
-                    pathRefusal.apply(folder.resolve(file)).ifPresent(reason -> reportError(name, reason));
+                    confinement.pathRefusal.apply(folder.resolve(file)).ifPresent(reason -> reportError(name, reason));
                 }
                 if (!kind.group().isEmpty()) {
                     references.use(line(node.getStartMark()), within(name), text, kind.group());

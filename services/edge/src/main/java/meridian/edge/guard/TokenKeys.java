@@ -69,8 +69,11 @@ final class TokenKeys {
         }
     }
 
-    /** Skips keys for other purposes and unsupported ones: a set may be shared with other consumers. */
-    static TokenKeys parse(byte[] set) {
+    /**
+     * Skips keys for other purposes and unsupported ones: a set may be shared with other consumers. The tree of a set can
+     * be many times its size, so only one is parsed at a time.
+     */
+    static synchronized TokenKeys parse(byte[] set) {
         List<TokenKey> keys = new ArrayList<>();
         JsonNode all = Json.parse(set, "the key set").path("keys");
         if (!all.isArray()) {

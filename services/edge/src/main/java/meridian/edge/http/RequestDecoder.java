@@ -7,17 +7,22 @@ import io.netty.handler.codec.DecoderResult;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AsciiString;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Strict HTTP/1.1 request decoder. It refuses what Netty would repair, since a proxy in front may have parsed it
  * differently.
  */
 public final class RequestDecoder extends HttpRequestDecoder {
+    /** The memory of a parsed header, beside its name and value. */
+    public static final int HEADER_BYTES = 128;
+
     private static final String VERSION = "HTTP/1.";
     private static final int OLD_WEB_SOCKET_KEY = "sec-websocket-key1".length();
 
@@ -26,8 +31,20 @@ public final class RequestDecoder extends HttpRequestDecoder {
     private int lengths;
     private boolean isBroken;
 
-    public RequestDecoder(HttpDecoderConfig config) {
+    private final LongConsumer charge;
+    private long charged;
+
+    // The size of the head or the trailers that are being read.
+    private int headBytes;
+    private int headers;
+
+    /** Netty keeps a buffer for the longest line so far, rounded up to a power of two. */
+    private int longestHead;
+
+    /** @param charge is told by how many bytes the decoder's memory has changed */
+    public RequestDecoder(HttpDecoderConfig config, LongConsumer charge) {
         super(config);
+        this.charge = charge;
     }
 
     @Override
@@ -48,7 +65,19 @@ public final class RequestDecoder extends HttpRequestDecoder {
         }
         int before = in.readableBytes();
         super.decode(context, in, out);
-        chunks.read(before - in.readableBytes(), out);
+        int read = before - in.readableBytes();
+        chunks.read(read, out);
+        if (headers > 0 || out.isEmpty() || out.getFirst() instanceof HttpRequest) {
+            headBytes += read;
+            longestHead = Math.max(longestHead, headBytes);
+        }
+        if (!out.isEmpty()) {
+            headBytes = 0;
+            headers = 0;
+        }
+        long held = 2L * longestHead + headBytes + (long) HEADER_BYTES * headers + in.readableBytes();
+        charge.accept(held - charged);
+        charged = held;
     }
 
     @Override
@@ -98,6 +127,7 @@ public final class RequestDecoder extends HttpRequestDecoder {
 
     @Override
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
+        headers++;
         AsciiString name = super.splitHeaderName(line, start, length);
         if (length == OLD_WEB_SOCKET_KEY && name.contentEqualsIgnoreCase("sec-websocket-key1")) {
             // Netty would read the next bytes as an undeclared body, and the origin as another request.

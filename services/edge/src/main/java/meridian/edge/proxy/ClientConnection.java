@@ -70,6 +70,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             ignore(message);
         } else if (isBusy() || !waiting.isEmpty()) {
             waiting.add(message);
+            sender.memory().charge(ClientMemory.sizeOf(message));
             read(false);
         } else {
             take(message);
@@ -307,7 +308,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
         isTakingWaiting = true;
         while (!waiting.isEmpty() && !isBusy() && !isLeaving) {
-            take(waiting.poll());
+            Object message = waiting.remove();
+            sender.memory().charge(-ClientMemory.sizeOf(message));
+            take(message);
         }
         isTakingWaiting = false;
         if (exchange == null) {

@@ -80,11 +80,19 @@ final class Exchange {
     private long respondedNanos;
     private long responseBytes;
 
+    /** It is null for a request of another gateway or of the cache, where the client's own request is charged. */
+    private ClientMemory.@Nullable Account memory;
+
+    private long headBytes;
+    private long heldBytes;
+
     private Tracer.@Nullable Span span;
 
     /** @param problem why the request is malformed */
-    Exchange(ClientSide client, LoopContext loop, ConfigSnapshot snapshot, Request request, @Nullable Reply problem) {
-        this(Source.CLIENT, client, loop, snapshot, request, problem);
+    Exchange(ClientSide client, Sender sender, ConfigSnapshot snapshot, Request request, @Nullable Reply problem) {
+        this(Source.CLIENT, client, sender.loop(), snapshot, request, problem);
+        this.memory = sender.memory();
+        this.headBytes = ClientMemory.sizeOf(request.message());
     }
 
     /** For a request that is already routed. */
@@ -157,7 +165,16 @@ final class Exchange {
         return isOver;
     }
 
+    private void hold(long bytes) {
+        long more = bytes - heldBytes;
+        heldBytes = bytes;
+        if (memory != null) {
+            memory.charge(more);
+        }
+    }
+
     void begin() {
+        hold(headBytes);
         if (snapshot.tracer().isPresent()) {
             span = RequestSpans.begin(snapshot.tracer().get(), request);
         }
@@ -176,6 +193,8 @@ final class Exchange {
         }
         match = found;
         limits(found);
+        headBytes += found.route().addedBytes(request);
+        hold(headBytes);
         refusal = found.guard().refuse(request);
         if (refusal != null) {
             reply(refusal);
@@ -301,6 +320,7 @@ final class Exchange {
             return;
         }
         body.add(part);
+        hold(headBytes + body.heldBytes());
         if (bodyMax > 0 && body.bytes() > bodyMax) {
             reply(Reply.of(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
@@ -452,6 +472,7 @@ final class Exchange {
         isOver = true;
         deadline.stop();
         body.release();
+        hold(0);
         if (source == Source.CACHE) {
             return;
         }

@@ -9,6 +9,7 @@ import meridian.server.config.Kinds;
 /**
  * Limits and timeouts for HTTP clients.
  *
+ * @param memory bytes that all connections and their requests may hold together
  * @param lineMax bytes of the request line
  * @param headersMax bytes of all headers
  * @param bodyMax bytes of the body; 0 for no limit
@@ -24,6 +25,7 @@ import meridian.server.config.Kinds;
  * @param pathParameters whether paths may have parameters, as in {@code /users;page=2}
  */
 public record HttpConfig(
+        long memory,
         int lineMax,
         int headersMax,
         long bodyMax,
@@ -38,7 +40,15 @@ public record HttpConfig(
         Slashes slashes,
         boolean pathParameters) {
     public static HttpConfig read(Fields fields) {
+        long memory = fields.value(
+                "memory",
+                Kinds.MEMORY,
+                "20%",
+                "Memory for all client connections and their requests. Beyond it those that hold the most are closed.");
+        fields.check(
+                memory <= Runtime.getRuntime().maxMemory() / 3, "memory", "memory may be at most a third of the heap");
         return new HttpConfig(
+                memory,
                 fields.value("line-max", Kinds.BYTES, "8KiB", "Maximum size of the request line.")
                         .intValue(),
                 fields.value("headers-max", Kinds.BYTES, "32KiB", "Maximum total size of the request headers.")

@@ -22,7 +22,8 @@ record LoopContext(
         Deadlines deadlines,
         BooleanSupplier draining,
         HttpDate date,
-        LongAdder underWay) {
+        LongAdder underWay,
+        ClientMemory memory) {
     void execute(Runnable task) {
         events.execute(task);
     }

@@ -56,8 +56,10 @@ public final class Proxy {
             Deadlines deadlines = new Deadlines(ticker, loop);
             OriginDialer dialer = new OriginDialer(loops.client(loop), plans);
             OriginPool origins = new OriginPool(dialer, deadlines);
+            ClientMemory memory = new ClientMemory(() -> plans.get().http().memory() / contexts.size());
             contexts.put(
-                    loop, new LoopContext(loop, plans, origins, deadlines, draining, new HttpDate(clock), underWay));
+                    loop,
+                    new LoopContext(loop, plans, origins, deadlines, draining, new HttpDate(clock), underWay, memory));
         }
     }
 
@@ -99,7 +101,13 @@ public final class Proxy {
         InetSocketAddress address = (InetSocketAddress) Objects.requireNonNull(connection.remoteSocketAddress());
         clients.add(connection);
         Http3Connection.serve(
-                connection, new Sender(new Client(address, true, Optional.empty()), listener, contextOf(connection)));
+                connection, sender(connection, new Client(address, true, Optional.empty()), listener, true));
+    }
+
+    private Sender sender(Channel connection, Client client, String listener, boolean isMultiplexed) {
+        LoopContext loop = contextOf(connection);
+        int bytes = isMultiplexed ? ClientMemory.MULTIPLEXED_CONNECTION_BYTES : ClientMemory.HTTP1_CONNECTION_BYTES;
+        return new Sender(client, listener, loop, loop.memory().open(connection, bytes));
     }
 
     @Sharable
@@ -140,7 +148,7 @@ public final class Proxy {
         }
 
         private void serve(Channel channel, boolean isHttp2) {
-            Sender sender = new Sender(Clients.of(channel), listener, contextOf(channel));
+            Sender sender = sender(channel, Clients.of(channel), listener, isHttp2);
             clients.add(channel);
             Clients.requested(channel);
             if (isHttp2) {
@@ -156,10 +164,12 @@ public final class Proxy {
         ClientConnection client = new ClientConnection(channel, sender);
         channel.pipeline()
                 .addLast(
-                        new RequestDecoder(new HttpDecoderConfig()
-                                .setMaxInitialLineLength(http.lineMax())
-                                .setMaxHeaderSize(http.headersMax())
-                                .setMaxChunkSize(PIECE_MAX)),
+                        new RequestDecoder(
+                                new HttpDecoderConfig()
+                                        .setMaxInitialLineLength(http.lineMax())
+                                        .setMaxHeaderSize(http.headersMax())
+                                        .setMaxChunkSize(PIECE_MAX),
+                                sender.memory()::charge),
                         client.encoder(),
                         client);
     }

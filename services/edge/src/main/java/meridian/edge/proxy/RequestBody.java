@@ -20,6 +20,7 @@ final class RequestBody {
     private final Deque<HttpContent> unsent = new ArrayDeque<>(1);
     private final List<HttpContent> sent = new ArrayList<>(1);
     private long bytes;
+    private long heldBytes;
     private boolean whole = true;
     private boolean ended;
 
@@ -33,8 +34,10 @@ final class RequestBody {
         bytes += part.content().readableBytes();
         ended = part instanceof LastHttpContent;
         unsent.add(part);
+        heldBytes += ClientMemory.sizeOf(part);
         if (whole && bytes > keptMax) {
             whole = false;
+            heldBytes -= sent.stream().mapToLong(ClientMemory::sizeOf).sum();
             sent.forEach(HttpContent::release);
             sent.clear();
         }
@@ -46,6 +49,7 @@ final class RequestBody {
                 sent.add(part);
                 origin.write(part.retainedDuplicate());
             } else {
+                heldBytes -= ClientMemory.sizeOf(part);
                 origin.write(part);
             }
         }
@@ -84,6 +88,11 @@ final class RequestBody {
 
     long bytes() {
         return bytes;
+    }
+
+    /** Returns the memory of the parts that it still has. */
+    long heldBytes() {
+        return heldBytes;
     }
 
     void release() {

@@ -13,7 +13,7 @@ import meridian.edge.request.Target;
  *
  * @param listener the name of the listener that accepted it
  */
-record Sender(Client client, String listener, LoopContext loop) {
+record Sender(Client client, String listener, LoopContext loop, ClientMemory.Account memory) {
     /** Parses a request as far as possible. */
     Exchange exchange(ClientSide side, HttpRequest head) {
         ConfigSnapshot snapshot = loop.snapshot();
@@ -35,6 +35,6 @@ record Sender(Client client, String listener, LoopContext loop) {
         Client origin = snapshot.forwarded().sender(client, head.headers());
         Request request =
                 new Request(head, target, origin, listener, loop.deadlines().now());
-        return new Exchange(side, loop, snapshot, request, problem);
+        return new Exchange(side, this, snapshot, request, problem);
     }
 }

@@ -61,6 +61,10 @@ record HeaderEdits(List<String> remove, List<Edit> set, List<Edit> add) {
         }
     }
 
+    Stream<Template> templates() {
+        return Stream.concat(set.stream(), add.stream()).map(Edit::value);
+    }
+
     void check(String where, List<PathPattern> paths) {
         Stream.of(set, add).flatMap(List::stream).forEach(it -> it.value.check(where + ": " + it.name, paths));
     }

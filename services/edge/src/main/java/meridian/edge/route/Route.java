@@ -14,6 +14,7 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Randomness;
 import meridian.component.ObjectSource;
+import meridian.edge.http.RequestDecoder;
 import meridian.edge.request.OwnHeaders;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
@@ -35,10 +36,16 @@ public final class Route {
     private final Optional<String> mirror;
     private final AtomicInteger dice;
     private final String fingerprint;
+    private final long placeholders;
+    private final long templateBytes;
 
     Route(RouteConfig config, Disk disk, Optional<ObjectSource> objects, Randomness randomness) {
         this.fingerprint = fingerprint(config);
         this.config = config;
+        this.placeholders = config.templates().mapToLong(Template::placeholders).sum();
+        this.templateBytes = config.templates()
+                .mapToLong(each -> RequestDecoder.HEADER_BYTES + each.text().length())
+                .sum();
         this.own = config.requestHeaders().own();
         this.mirror = config.mirror().map(Mirror::service);
         this.dice = new AtomicInteger((int) randomness.nextLong());
@@ -50,6 +57,13 @@ public final class Route {
             case Fixed(var reply) -> always(new Action.Respond(reply));
             case Folder folder -> files(new StaticFiles(folder, disk, objects));
         };
+    }
+
+    /** Estimates the memory that its rewrite and its headers add to a request. */
+    public long addedBytes(Request request) {
+        return templateBytes
+                + placeholders
+                        * (request.message().uri().length() + request.host().length());
     }
 
     private interface Leads {

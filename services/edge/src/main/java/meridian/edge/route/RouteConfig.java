@@ -33,8 +33,17 @@ public record RouteConfig(
         boolean retries,
         Optional<GuardConfig> guard,
         Optional<CachePolicy> cache) {
+    /** Each placeholder can repeat a long part of a request. */
+    private static final int PLACEHOLDERS_MAX = 64;
+
     public RouteConfig {
         Checks checks = new Checks();
+        checks.unless(
+                templates(destination, rewrite, requestHeaders, responseHeaders)
+                                .mapToLong(Template::placeholders)
+                                .sum()
+                        <= PLACEHOLDERS_MAX,
+                "a route may have at most " + PLACEHOLDERS_MAX + " placeholders");
         rewrite.ifPresent(it -> checks.unless(
                         it.text().startsWith("/"),
                         "rewrite: '" + it.text() + "' does not begin with a slash: write a path such as /{rest}")
@@ -57,6 +66,22 @@ public record RouteConfig(
             checks.unless(cache.isEmpty(), "cache has no effect on a redirect or an answer: remove it");
         }
         checks.done();
+    }
+
+    Stream<Template> templates() {
+        return templates(destination, rewrite, requestHeaders, responseHeaders);
+    }
+
+    private static Stream<Template> templates(
+            Destination destination, Optional<Template> rewrite, HeaderEdits request, HeaderEdits response) {
+        Stream<Template> target =
+                switch (destination) {
+                    case Destination.Redirect redirect -> Stream.of(redirect.to());
+                    case Destination.Subject(Template subject) -> Stream.of(subject);
+                    case Destination.Services _, Destination.Fixed _, Destination.Folder _ -> Stream.empty();
+                };
+        return Stream.of(target, rewrite.stream(), request.templates(), response.templates())
+                .flatMap(each -> each);
     }
 
     public boolean isToSubject() {

@@ -44,6 +44,10 @@ record Template(String text, List<Part> parts) {
         return new Template(text, List.copyOf(parts));
     }
 
+    long placeholders() {
+        return parts.stream().filter(part -> !(part instanceof Plain)).count();
+    }
+
     /** @param where the location for error messages */
     void check(String where, List<PathPattern> paths) {
         for (Part part : parts) {

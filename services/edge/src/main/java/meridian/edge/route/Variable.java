@@ -3,7 +3,6 @@ package meridian.edge.route;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;
@@ -21,6 +20,9 @@ enum Variable {
     REQUEST_ID;
 
     private static final String REQUEST_ID_HEADER = "x-request-id";
+
+    /** Edits that set the id from itself could otherwise make it grow exponentially. */
+    private static final int REQUEST_ID_LENGTH_MAX = 256;
 
     static Optional<Variable> named(String name) {
         return Arrays.stream(values())
@@ -42,10 +44,10 @@ enum Variable {
             case SCHEME -> request.client().secure() ? "https" : "http";
             case LISTENER -> request.listener();
             case CERTIFICATE -> request.client().certificate().orElse("");
-            case REQUEST_ID ->
-                Objects.requireNonNullElseGet(
-                        headers.get(REQUEST_ID_HEADER),
-                        () -> Objects.requireNonNullElse(request.headers().get(REQUEST_ID_HEADER), ""));
+            case REQUEST_ID -> {
+                String id = headers.get(REQUEST_ID_HEADER, request.headers().get(REQUEST_ID_HEADER, ""));
+                yield id.substring(0, Math.min(id.length(), REQUEST_ID_LENGTH_MAX));
+            }
         };
     }
 }
