@@ -155,7 +155,11 @@ public record StoreConfig(
             long backlogBytesMax) {
         static Watches read(Fields fields) {
             return new Watches(
-                    fields.value("watchers-max", Kinds.COUNT, "100000", "Watchers on this node."),
+                    fields.value(
+                            "watchers-max",
+                            Kinds.COUNT,
+                            "100000",
+                            "Watchers of one space on this node. One with long keys counts once more for every 512 bytes."),
                     fields.value(
                             "queue-events-max",
                             Kinds.COUNT,

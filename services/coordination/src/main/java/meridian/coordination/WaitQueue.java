@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.KeyRange;
 import meridian.base.SerialTask;
 import meridian.store.KeyValue;
@@ -55,6 +56,9 @@ final class WaitQueue {
     private final Threads threads;
     private final Queue<Runnable> messages = new ConcurrentLinkedQueue<>();
 
+    /** The memory of the snapshots of all queues. */
+    private final AtomicLong bytesOfAll;
+
     private final SerialTask turns;
 
     private volatile boolean isLong;
@@ -81,11 +85,13 @@ final class WaitQueue {
     /** The metadata revision at which the waiters' requests were last checked for feasibility. */
     private long objectedAt;
 
+    private long heldBytes;
     private long upTo;
     private boolean reading;
     private boolean closed;
 
-    public WaitQueue(Keys keys, Store store, CoordinationConfig config, Threads threads) {
+    public WaitQueue(Keys keys, Store store, CoordinationConfig config, Threads threads, AtomicLong bytesOfAll) {
+        this.bytesOfAll = bytesOfAll;
         this.keys = keys;
         this.range = keys.all();
         this.snapshot = new QueueSnapshot(keys, List.of());
@@ -135,6 +141,7 @@ final class WaitQueue {
     void close() {
         report(() -> {
             closed = true;
+            hold(0);
             stopFollowing();
         });
     }
@@ -250,9 +257,18 @@ final class WaitQueue {
         }
     }
 
+    /** Returns false if this queue has grown beyond the limit of all queues. */
+    private boolean hold(long bytes) {
+        long more = bytes - heldBytes;
+        heldBytes = bytes;
+        return config.lineBytes().allows(bytesOfAll.addAndGet(more)) || more <= 0;
+    }
+
     /** A waiter whose key should be visible by now but is missing has left; the others may have their turn. */
     private void settle() {
-        if (!config.lineBytes().allows(snapshot.bytes())) {
+        if (!hold(snapshot.bytes())) {
+            snapshot = new QueueSnapshot(keys, List.of());
+            hold(0);
             stopFollowing();
             refuseAll(new StoreError.TooManyRequests(config.lineBytes()));
             return;

@@ -1,5 +1,6 @@
 package meridian.coordination;
 
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.store.Store;
 
 /** The queues that this node's clients wait in or observe. */
@@ -7,7 +8,9 @@ final class WaitQueues {
     private final ReferenceCounted<Keys, WaitQueue> open;
 
     WaitQueues(Store store, CoordinationConfig config, Threads threads) {
-        this.open = new ReferenceCounted<>(keys -> new WaitQueue(keys, store, config, threads), WaitQueue::close);
+        AtomicLong bytes = new AtomicLong();
+        this.open =
+                new ReferenceCounted<>(keys -> new WaitQueue(keys, store, config, threads, bytes), WaitQueue::close);
     }
 
     /** Each enter needs exactly one leave. */

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.base.Urgency;
 import meridian.store.Comparison;
@@ -405,6 +406,24 @@ class FencedLockTest {
                             narrow.lock(bytes("job")).acquire(fixture.session()).outcome()))
                     .isEqualTo(new Reply.Refused<>(new StoreError.TooManyRequests(small.lineBytes())));
             Await.until("it left the line", () -> fixture.keys("job/").size() == 6);
+        }
+    }
+
+    @Test
+    void the_queues_of_all_names_share_the_memory_limit() {
+        CoordinationConfig small = new CoordinationConfig(100, 15_000, 1, 1, Duration.ofMillis(10), Duration.ZERO);
+        try (Coordination narrow = Coordination.open(fixture.store(), small, Machine.randomness())) {
+            List<Claim<Acquisition>> claims = Stream.of("a", "b")
+                    .map(name -> {
+                        held(fixture.lock(name).acquire(fixture.session()));
+                        fixture.put(name + "/" + "f".repeat(10_000), 0);
+                        return narrow.lock(bytes(name)).acquire(fixture.session());
+                    })
+                    .toList();
+
+            assertThat(await(CompletableFuture.anyOf(
+                            claims.getFirst().outcome(), claims.getLast().outcome())))
+                    .isEqualTo(new Reply.Refused<>(new StoreError.TooManyRequests(small.lineBytes())));
         }
     }
 }

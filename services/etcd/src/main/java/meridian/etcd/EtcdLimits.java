@@ -47,7 +47,7 @@ public record EtcdLimits(
                         "streams-max",
                         Kinds.COUNT,
                         "100000",
-                        "Watch, keep-alive and observe streams, and calls that wait for a lock, of all connections together."),
+                        "Watch, keep-alive and observe streams, and calls that wait for a lock, of all connections together. A waiting call counts once more for every 128 bytes of its request."),
                 fields.value("watches-per-stream-max", Kinds.COUNT, "100000", "Maximum watches per stream."),
                 fields.value(
                         "watch-batch-bytes-max",

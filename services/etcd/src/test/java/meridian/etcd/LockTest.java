@@ -7,6 +7,7 @@ import static meridian.etcd.Messages.getPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
@@ -18,8 +19,10 @@ import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.LockResponse;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -159,5 +162,17 @@ class LockTest {
         awaitStanding("job", 2);
         fixture.etcdServer().close();
         assertThatThrownBy(() -> await(second)).hasMessageContaining("etcdserver: server stopped");
+    }
+
+    @Test
+    void waiting_calls_are_limited_by_their_size() throws Exception {
+        String name = "x".repeat(100_000);
+        await(lock(name, lease(1)));
+        long waiter = lease(2);
+        List<ListenableFuture<LockResponse>> calls =
+                IntStream.range(0, 150).mapToObj(_ -> lock(name, waiter)).toList();
+
+        assertThatThrownBy(() -> await(Futures.inCompletionOrder(calls).getFirst()))
+                .hasMessageContaining("too many requests");
     }
 }

@@ -84,7 +84,7 @@ final class RoutedWatcher implements Watcher {
 
     /** @param revision a recent one of the space */
     Watcher start(long revision) {
-        Optional<StoreError> refusal = router.watches.add(this, shards);
+        Optional<StoreError> refusal = router.watches.add(this, query, shards);
         if (refusal.isPresent()) {
             return new RefusedWatcher(refusal.get(), revision);
         }
@@ -378,6 +378,6 @@ final class RoutedWatcher implements Watcher {
     public synchronized void close() {
         closed = true;
         dropCursors();
-        router.watches.remove(this, shards);
+        router.watches.remove(this, query, shards);
     }
 }

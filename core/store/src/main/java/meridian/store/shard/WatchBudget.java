@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.StoreError;
+import meridian.store.WatchQuery;
 
 /** Limits the number of a node's routed watchers, and the bytes of the events that they buffer. */
 final class WatchBudget {
@@ -21,18 +22,18 @@ final class WatchBudget {
         this.cursors = new Semaphore(limits.watchersMax());
     }
 
-    /** A watcher counts once for each shard that it starts with. */
-    Optional<StoreError> add(RoutedWatcher watcher, int shards) {
-        if (!cursors.tryAcquire(shards)) {
+    /** A watcher's weight counts for each shard that it starts with. */
+    Optional<StoreError> add(RoutedWatcher watcher, WatchQuery query, int shards) {
+        if (!cursors.tryAcquire(shards * query.weight())) {
             return Optional.of(new StoreError.TooManyRequests(limits.watchers()));
         }
         watchers.add(watcher);
         return Optional.empty();
     }
 
-    void remove(RoutedWatcher watcher, int shards) {
+    void remove(RoutedWatcher watcher, WatchQuery query, int shards) {
         if (watchers.remove(watcher)) {
-            cursors.release(shards);
+            cursors.release(shards * query.weight());
         }
     }
 

@@ -58,6 +58,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private long backlogMissed;
     private long offered;
     private int watchers;
+    private long weight;
     private int watchersOfPrevious;
     private boolean running;
     private volatile boolean closed;
@@ -103,7 +104,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     /** From here on changes are kept for the watcher; afterwards it reads the current revision. */
     private boolean admit(WatchQuery query) {
         synchronized (lock) {
-            if (closed || !limit.allows(watchers + 1L)) {
+            if (closed || !limit.allows(weight + query.weight())) {
                 return false;
             }
             count(query, 1);
@@ -113,6 +114,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
 
     private void count(WatchQuery query, int more) {
         watchers += more;
+        weight += (long) more * query.weight();
         watchersOfPrevious += query.withPrevious() ? more : 0;
     }
 

@@ -346,6 +346,20 @@ class WatchHubTest {
     }
 
     @Test
+    void watchers_with_long_keys_reach_the_limit_sooner() {
+        hub = new WatchHub(
+                history,
+                new SimulatedThreads(simulation),
+                new StoreConfig.Watches(1000, 4, 10_000, 1_000_000, 8, 100_000));
+        String key = "k".repeat(200_000);
+        Watcher first = watch(key);
+        assertThat(first.ending()).isEmpty();
+        assertThat(watch(key).ending()).containsInstanceOf(StoreError.TooManyRequests.class);
+        first.close();
+        assertThat(watch(key).ending()).isEmpty();
+    }
+
+    @Test
     void writes_without_watchers_do_not_reach_the_next_watcher() {
         Watcher first = watch("a");
         settle();

@@ -103,6 +103,10 @@ final class ObserveStream extends RequestListener<LeaderRequest> implements Open
             end(Status.INTERNAL.withDescription("the stream ended before the request"));
             return;
         }
+        if (!streams.admitRequest(this, complete)) {
+            end(EtcdErrors.TOO_MANY_REQUESTS);
+            return;
+        }
         Metadata known = headers;
         headers = new Metadata();
         interceptor

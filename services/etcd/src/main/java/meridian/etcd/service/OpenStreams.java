@@ -1,14 +1,25 @@
 package meridian.etcd.service;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.etcd.EtcdErrors;
 
 /** Registry of open streams, to count and close them. */
 public final class OpenStreams {
+    private static final int REQUEST_BYTES_PER_STREAM = 128;
+
     private final int max;
-    private final Set<OpenStream> open = ConcurrentHashMap.newKeySet();
+
+    /** How often each stream counts against the limit. */
+    private final Map<OpenStream, Integer> weights = new ConcurrentHashMap<>();
+
+    private final Set<OpenStream> open = weights.keySet();
+    private final AtomicLong total = new AtomicLong();
 
     public OpenStreams(int max) {
         this.max = max;
@@ -16,11 +27,24 @@ public final class OpenStreams {
 
     /** Admits a stream if under the limit. Streams that open concurrently may exceed the limit by a few. */
     boolean admit(OpenStream stream) {
-        return open.size() < max && open.add(stream);
+        if (total.get() >= max) {
+            return false;
+        }
+        total.incrementAndGet();
+        weights.put(stream, 1);
+        return true;
+    }
+
+    /** Counts the request that a stream keeps while it waits. If it returns false, the caller must end the stream. */
+    boolean admitRequest(OpenStream stream, MessageLite request) {
+        int more = request.getSerializedSize() / REQUEST_BYTES_PER_STREAM;
+        return more == 0
+                || (weights.computeIfPresent(stream, (_, weight) -> weight + more) != null
+                        && total.addAndGet(more) <= max);
     }
 
     void left(OpenStream stream) {
-        open.remove(stream);
+        total.addAndGet(-Objects.requireNonNullElse(weights.remove(stream), 0));
     }
 
     public void endAll(Status status) {

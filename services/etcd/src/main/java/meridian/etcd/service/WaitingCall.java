@@ -1,5 +1,6 @@
 package meridian.etcd.service;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -100,6 +101,8 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         Q complete = request;
         if (complete == null) {
             end(Status.INTERNAL.withDescription("the stream ended before the request"));
+        } else if (!streams.admitRequest(this, (MessageLite) complete)) {
+            end(EtcdErrors.TOO_MANY_REQUESTS);
         } else if (!isOver()) {
             begin(complete);
         }
