@@ -80,7 +80,11 @@ final class QueryOperations {
                                 query.name(),
                                 limited(query.sql()),
                                 Objects.requireNonNullElse(query.chart(), QueryApi.ChartType.TABLE))));
-        api.read(QueryApi.SAVED_QUERIES, (request, _) -> savedQueries(request.user()));
+        api.read(QueryApi.SAVED_QUERIES, (request, _) -> {
+            synchronized (Catalog.LISTING) {
+                return savedQueries(request.user());
+            }
+        });
         api.audited(QueryApi.DELETE_QUERY, this::deleteQuery);
         api.audited(QueryApi.SAVE_DASHBOARD, this::saveDashboard);
         api.read(
