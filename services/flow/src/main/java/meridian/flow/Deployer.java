@@ -6,12 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import meridian.access.ApiToken;
 import meridian.component.NodeContext;
+import meridian.component.UserApi;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.pipeline.Pipeline;
@@ -26,7 +25,6 @@ final class Deployer {
 
     private static final int VERSIONS_KEPT = 30;
     private static final int PREVIEW_RECORDS_MAX = 10_000;
-    private static final int WAITING_MAX = 8;
     /** No pipeline can have this name. */
     private static final String PLANNER = "_planner";
 
@@ -34,8 +32,7 @@ final class Deployer {
     private final Workers workers;
     private final NodeContext node;
     private final FlowState state;
-    /** Each check and preview is a process, so a node runs one at a time. */
-    private final Semaphore planner = new Semaphore(1, true);
+    private final PlannerQueue planner = new PlannerQueue();
 
     Deployer(Resources resources, Workers workers) {
         this.resources = resources;
@@ -53,12 +50,10 @@ final class Deployer {
         List<byte[]> jars = resources.jars(pipeline);
         Map<String, String> models = resources.models(pipeline);
         Plan plan;
-        acquire();
-        try {
+        try (PlannerQueue.Turn turn = joinQueue(owner)) {
+            turn.await();
             plan = workers.call(
                     PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars, models), _ -> {});
-        } finally {
-            planner.release();
         }
         Optional<FlowState.Deployed> before = state.find(pipeline.name());
         Version version = nextVersion(
@@ -136,7 +131,7 @@ final class Deployer {
         });
     }
 
-    WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request) throws InterruptedException {
+    WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request, String user) throws InterruptedException {
         Pipeline pipeline = file.pipeline();
         Set<String> topics = validate(file, Set.of());
         Map<String, List<String>> samples = new HashMap<>(request.samples());
@@ -153,9 +148,16 @@ final class Deployer {
                 samples.putIfAbsent(name, List.of());
             }
         });
+        try (PlannerQueue.Turn turn = joinQueue(user)) {
+            turn.await();
+            return runPreview(pipeline, request, samples);
+        }
+    }
+
+    private WorkerApi.Preview runPreview(Pipeline pipeline, FlowApi.Sample request, Map<String, List<String>> samples)
+            throws InterruptedException {
         ServiceAccount account =
                 ServiceAccount.of(node, "preview:" + node.links().self());
-        acquire();
         try {
             ApiToken.Issued login = account.renew(Permissions.ofServiceAccount(pipeline), 0);
             return workers.call(
@@ -171,11 +173,7 @@ final class Deployer {
                             WorkerApi.READ_KEYS,
                             query -> resources.keys().read(pipeline, ServiceAccount.caller(login), query)));
         } finally {
-            try {
-                account.delete();
-            } finally {
-                planner.release();
-            }
+            account.delete();
         }
     }
 
@@ -209,9 +207,8 @@ final class Deployer {
         return topics;
     }
 
-    private void acquire() throws InterruptedException {
-        if (planner.getQueueLength() >= WAITING_MAX || !planner.tryAcquire(2, TimeUnit.MINUTES)) {
-            throw new Refusal("The node is busy checking other pipelines; try again.");
-        }
+    private PlannerQueue.Turn joinQueue(String user) {
+        return planner.join(
+                user, node.access().authorizer(UserApi.callerOf(user)).isUnlimited());
     }
 }

@@ -38,7 +38,9 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 FlowApi.RUN,
                 (request, body) -> deployer.deploy(
                         file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), true));
-        api.audited(FlowApi.PREVIEW, (request, body) -> deployer.preview(file(request, body.text(), ""), body));
+        api.audited(
+                FlowApi.PREVIEW,
+                (request, body) -> deployer.preview(file(request, body.text(), ""), body, request.owner()));
         api.read(FlowApi.LIST, (request, _) -> statuses.list(request.user()));
         api.read(
                 FlowApi.STATUS,
