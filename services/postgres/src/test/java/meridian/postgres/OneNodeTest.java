@@ -121,6 +121,37 @@ class OneNodeTest {
     }
 
     @Test
+    void only_an_admin_can_drop_what_a_role_owns() {
+        grant("admin");
+        as("anna", """
+                CREATE TABLE secrets AS SELECT 1 n; ALTER TABLE secrets ENABLE ROW LEVEL SECURITY;
+                CREATE POLICY everyone ON secrets USING (true);
+                CREATE POLICY no_reader ON secrets AS RESTRICTIVE TO meridian_reader USING (false);
+                SET ROLE anna; DROP OWNED BY anna""");
+        grant("read");
+
+        assertThatThrownBy(() -> as("anna", "DROP OWNED BY meridian_reader")).hasMessageContaining("permission denied");
+        assertThat(as("anna", "TABLE secrets")).isEmpty();
+    }
+
+    @Test
+    void a_locked_role_does_not_keep_later_users_out() throws SQLException {
+        grant("read");
+        as("anna", "SELECT 1");
+        try (Connection locker = Databases.connect(shop.port(0), "shop", "root", "secret")) {
+            // With a prepared transaction, anna could hold this lock herself after she has lost her grant.
+            Databases.query(locker, "BEGIN; ALTER ROLE anna PASSWORD 'x'");
+            grant("readwrite");
+            commands.pipe("secret\nsecret\n", "user", "add", "zoe", "--user", "root");
+            commands.done("user grant zoe clerk --user root");
+
+            await("t", () -> as("root", "SELECT to_regrole('zoe') IS NOT NULL"));
+            assertThat(as("zoe", "SELECT 1")).isEqualTo("1");
+            assertThatThrownBy(() -> as("anna", "SELECT 1")).hasCauseInstanceOf(SQLException.class);
+        }
+    }
+
+    @Test
     void the_node_runs_no_function_of_an_admin() {
         grant("admin");
         as("anna", """

@@ -1,5 +1,6 @@
 package meridian.postgres.server;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -64,6 +65,19 @@ public final class Roles {
             ALTER EVENT TRIGGER meridian_grant ENABLE ALWAYS;
             ALTER EXTENSION plpgsql ADD EVENT TRIGGER meridian_grant""";
 
+    /** PostgreSQL lets every member of a role run DROP OWNED for it, which also drops the row security policies that restrict that role. */
+    private static final String RESTRICT_DROP_OWNED = """
+            CREATE FUNCTION pg_catalog.meridian_require_admin() RETURNS event_trigger LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $$
+            BEGIN
+              IF NOT pg_has_role('meridian_owner', 'MEMBER') THEN
+                RAISE insufficient_privilege USING MESSAGE = 'permission denied: ' || tg_tag || ' needs the grant admin';
+              END IF;
+            END $$;
+            CREATE EVENT TRIGGER meridian_require_admin ON ddl_command_start WHEN TAG IN ('DROP OWNED')
+              EXECUTE FUNCTION pg_catalog.meridian_require_admin();
+            ALTER EVENT TRIGGER meridian_require_admin ENABLE ALWAYS;
+            ALTER EXTENSION plpgsql ADD EVENT TRIGGER meridian_require_admin""";
+
     /** They override what users set. The node's own commits must not wait for the standbys that it has yet to set up. */
     private static final List<String> AGENT_SETTINGS = List.of(
             "search_path = pg_catalog",
@@ -98,6 +112,7 @@ public final class Roles {
                                 "CREATE ROLE " + WRITERS,
                                 RESTRICT_FUNCTIONS,
                                 GRANT_NEW_OBJECTS,
+                                RESTRICT_DROP_OWNED,
                                 "CREATE ROLE " + OWNER + " REPLICATION IN ROLE " + READERS + ", " + WRITERS
                                         + ", pg_signal_backend, pg_read_all_stats",
                                 "CREATE DATABASE " + name + " OWNER " + OWNER + " TEMPLATE postgres STRATEGY file_copy",
@@ -124,19 +139,32 @@ public final class Roles {
                 .filter(each -> each.getValue().startsWith(COMMENT))
                 .forEach(each -> wanted.put(each.getKey(), Login.Rights.NONE));
         logins.forEach(login -> wanted.put(login.role(), login.rights()));
+        // A user can keep their own role locked with a prepared transaction, which must not delay the others.
+        List<String> errors = new ArrayList<>();
         wanted.forEach((role, rights) -> {
-            if (!(COMMENT + rights).equals(comments.get(role))) {
-                String name = SqlSession.identifier(role);
-                sql.rows((comments.containsKey(role) ? "" : "CREATE ROLE " + name + ";") + grant(name, rights));
-            }
-            if (rights == Login.Rights.NONE
-                    && access.user(role).isEmpty()
-                    && !role.equals(Login.OPEN.role())
-                    && !role.startsWith(DELETED)) {
-                sql.rows("ALTER ROLE " + SqlSession.identifier(role) + " RENAME TO " + DELETED
-                        + sql.value("SELECT oid FROM pg_roles WHERE rolname = " + SqlSession.literal(role)));
+            try {
+                reconcileRole(access, role, rights, comments);
+            } catch (PostgresException e) {
+                errors.add("role " + role + ": " + e.getMessage());
             }
         });
+        if (!errors.isEmpty()) {
+            throw new PostgresException(errors.getFirst());
+        }
+    }
+
+    private void reconcileRole(Access access, String role, Login.Rights rights, Map<String, String> comments) {
+        if (!(COMMENT + rights).equals(comments.get(role))) {
+            String name = SqlSession.identifier(role);
+            sql.rows((comments.containsKey(role) ? "" : "CREATE ROLE " + name + ";") + grant(name, rights));
+        }
+        if (rights == Login.Rights.NONE
+                && access.user(role).isEmpty()
+                && !role.equals(Login.OPEN.role())
+                && !role.startsWith(DELETED)) {
+            sql.rows("ALTER ROLE " + SqlSession.identifier(role) + " RENAME TO " + DELETED
+                    + sql.value("SELECT oid FROM pg_roles WHERE rolname = " + SqlSession.literal(role)));
+        }
     }
 
     private static String grant(String role, Login.Rights rights) {
@@ -156,6 +184,7 @@ public final class Roles {
         return String.join(
                 ";",
                 "SET LOCAL log_min_messages = error",
+                "SET LOCAL lock_timeout = '200ms'",
                 alter + " LOGIN NOSUPERUSER NOREPLICATION NOCREATEROLE NOCREATEDB NOBYPASSRLS",
                 alter + " RESET role",
                 "REVOKE " + OWNER + ", " + READERS + ", " + WRITERS + " FROM " + role,
