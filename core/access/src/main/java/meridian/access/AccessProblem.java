@@ -33,5 +33,5 @@ public enum AccessProblem {
 
     /** What all protocols say that {@link #OWNER_REQUIRED} requires. */
     public static final String OWNERS_SECRET =
-            "the owner's secret while access control is off. The meridian command supplies it for the node's user on the node's machine, and `meridian access secret` prints it.";
+            "the owner's secret while access control is off. The meridian command supplies it for the node's user on the node's machine, and `meridian access secret` prints it. Each node has its own.";
 }
