@@ -1,6 +1,8 @@
 package meridian.base;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -57,10 +59,10 @@ public final class SerialTask {
         int responded = signals.get();
         if (take(mayBlock, responded)) {
             // The signals are kept, so that no other turn starts before this one.
-            blocking.execute(this::runBlocking);
+            continueOn(blocking, this::runBlocking);
         } else if (mayBlock || signals.addAndGet(-responded) != 0) {
             // A blocking turn skips all non-blocking work, whenever that arrived.
-            usual.execute(this::runUsual);
+            continueOn(usual, this::runUsual);
         }
     }
 
@@ -70,9 +72,20 @@ public final class SerialTask {
             return turn.take(mayBlock);
         } catch (RuntimeException | Error e) {
             if (signals.addAndGet(-responded) != 0) {
-                usual.execute(this::runUsual);
+                continueOn(usual, this::runUsual);
             }
             throw e;
+        }
+    }
+
+    /** An executor may be shut down during a turn, which ends the turns. */
+    private static void continueOn(Executor executor, Runnable next) {
+        try {
+            executor.execute(next);
+        } catch (RejectedExecutionException e) {
+            if (!(executor instanceof ExecutorService service && service.isShutdown())) {
+                throw e;
+            }
         }
     }
 }

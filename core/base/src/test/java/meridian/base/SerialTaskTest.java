@@ -2,11 +2,14 @@ package meridian.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Test;
 
 class SerialTaskTest {
@@ -69,5 +72,20 @@ class SerialTaskTest {
         failing.signal();
 
         assertThat(loop).hasSize(1);
+    }
+
+    @Test
+    void a_shutdown_during_a_turn_is_no_error() {
+        ExecutorService stopping = Executors.newSingleThreadExecutor();
+        new SerialTask(
+                        _ -> {
+                            stopping.shutdown();
+                            return true;
+                        },
+                        loop::add,
+                        stopping)
+                .signal();
+
+        assertThatNoException().isThrownBy(loop.remove()::run);
     }
 }
