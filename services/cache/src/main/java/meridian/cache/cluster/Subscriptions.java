@@ -1,10 +1,10 @@
 package meridian.cache.cluster;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import meridian.base.ShrinkingMap;
 
 /** A routed client's subscriptions. They determine how many replies a command gets, and whether messages may arrive. */
 final class Subscriptions {
@@ -15,7 +15,7 @@ final class Subscriptions {
 
     /** @param command one that subscribes or unsubscribes */
     private Set<String> of(String command) {
-        return byKind.computeIfAbsent(command.replace("un", ""), _ -> new HashSet<>());
+        return byKind.computeIfAbsent(command.replace("un", ""), _ -> ShrinkingMap.newSet());
     }
 
     private static boolean ends(String command) {

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.base.ShrinkingMap;
 import meridian.cache.data.ByteList;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
@@ -114,7 +114,7 @@ final class BlockedClients {
         byClient.put(waiter.client, waiter);
         waiter.client.hold(waiter.bytes());
         waiter.keys.forEach(
-                key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter));
+                key -> byKey.computeIfAbsent(key, _ -> ShrinkingMap.newSet()).add(waiter));
     }
 
     /**

@@ -4,8 +4,6 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,6 +11,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import meridian.access.Caller;
 import meridian.base.Bytes;
+import meridian.base.ShrinkingMap;
 import org.jspecify.annotations.Nullable;
 
 /** A connected client and its state. */
@@ -52,7 +51,7 @@ public final class Client {
 
     private final Map<Bytes, Long> watchedRevisions = new HashMap<>();
     private final ArrayList<Consumer<Reply>> deferred = new ArrayList<>();
-    final Set<BlockedClients.Watched> watched = new HashSet<>();
+    final Set<BlockedClients.Watched> watched = ShrinkingMap.newSet();
     private final Map<PubSub.Kind, Set<PubSub.Topic>> topics = new EnumMap<>(PubSub.Kind.class);
 
     /** The client's connection. */
@@ -234,7 +233,7 @@ public final class Client {
 
     void subscribe(PubSub.Topic topic) {
         requireFew(topics.values().stream().mapToInt(Set::size).sum() + 1);
-        if (topics.computeIfAbsent(topic.kind(), _ -> new LinkedHashSet<>()).add(topic)) {
+        if (topics.computeIfAbsent(topic.kind(), _ -> ShrinkingMap.newSet()).add(topic)) {
             hold(entryBytes(topic.name()));
         }
     }

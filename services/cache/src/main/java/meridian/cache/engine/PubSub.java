@@ -3,11 +3,11 @@ package meridian.cache.engine;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.base.ShrinkingMap;
 import meridian.cache.data.UndoLog;
 
 /** The registry of pub/sub subscriptions. */
@@ -78,7 +78,7 @@ public final class PubSub {
     public void subscribe(Client client, Topic topic) {
         client.subscribe(topic);
         subscribers(topic.kind)
-                .computeIfAbsent(topic, _ -> new LinkedHashSet<>())
+                .computeIfAbsent(topic, _ -> ShrinkingMap.newSet())
                 .add(client);
     }
 

@@ -1,9 +1,9 @@
 package meridian.cache.engine;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import meridian.base.ShrinkingMap;
 import meridian.cache.engine.BlockedClients.Watched;
 
 /** The keys that clients WATCH. A change of one makes their next EXEC fail. */
@@ -18,7 +18,7 @@ final class WatchedKeys {
         if (client.watched.add(watched)) {
             client.hold(Client.entryBytes(key));
         }
-        watchers.computeIfAbsent(watched, _ -> new HashSet<>()).add(client);
+        watchers.computeIfAbsent(watched, _ -> ShrinkingMap.newSet()).add(client);
     }
 
     void unwatch(Client client) {

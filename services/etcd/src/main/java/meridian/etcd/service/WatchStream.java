@@ -7,7 +7,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import meridian.base.KeyRange;
 import meridian.base.SerialTask;
+import meridian.base.ShrinkingMap;
 import meridian.etcd.CallContext;
 import meridian.etcd.CallOutcome;
 import meridian.etcd.EtcdErrors;
@@ -59,7 +59,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
 
     // From here on: only for turns.
     private final Queue<Watch> onDisk = new ArrayDeque<>();
-    private final Map<Long, Watch> watches = new HashMap<>();
+    private final Map<Long, Watch> watches = new ShrinkingMap<>();
 
     /** Waits for its revision. Later requests wait too, since clients match responses to them by order. */
     private @Nullable Watch creating;

@@ -1,11 +1,10 @@
 package meridian.messaging.route;
 
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.base.ShrinkingMap;
 
 /** Values by pattern: a trie of tokens. */
 final class SubjectTree<T> {
@@ -15,10 +14,10 @@ final class SubjectTree<T> {
     void add(Subject pattern, T value) {
         SubjectTree<T> node = this;
         for (String token : pattern.tokens()) {
-            node.children = node.children.isEmpty() ? new HashMap<>(2) : node.children;
+            node.children = node.children.isEmpty() ? new ShrinkingMap<>() : node.children;
             node = node.children.computeIfAbsent(token, _ -> new SubjectTree<>());
         }
-        node.values = node.values.isEmpty() ? new LinkedHashSet<>(2) : node.values;
+        node.values = node.values.isEmpty() ? ShrinkingMap.newSet() : node.values;
         node.values.add(value);
     }
 
