@@ -53,12 +53,17 @@ public abstract class Table {
 
     /** Page by page. */
     public final Stream<KeyValue> all(KeyRange range) {
+        return all(range, PAGE);
+    }
+
+    /** Large rows need small pages. */
+    public final Stream<KeyValue> all(KeyRange range, int pageRows) {
         return Stream.iterate(
-                        scan(range, PAGE),
+                        scan(range, pageRows),
                         page -> !page.isEmpty(),
-                        page -> page.size() < PAGE
+                        page -> page.size() < pageRows
                                 ? List.of()
-                                : scan(new KeyRange(page.getLast().key().successor(), range.end()), PAGE))
+                                : scan(new KeyRange(page.getLast().key().successor(), range.end()), pageRows))
                 .flatMap(List::stream);
     }
 

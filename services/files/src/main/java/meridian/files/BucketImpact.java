@@ -33,7 +33,7 @@ final class BucketImpact {
 
     List<ResourceImpact> survey() {
         Map<NodeId, Boolean> confirmed = complete.callAll(true, TIMEOUT).join();
-        return objects.buckets().all().stream()
+        return objects.buckets().summaries().stream()
                 .map(bucket -> of(bucket, confirmed))
                 .toList();
     }

@@ -88,7 +88,7 @@ record FilesPages(
         ObjectNode json = Json.object();
         ArrayNode rows = json.putArray("rows");
         if (prefix.bucket().isEmpty()) {
-            (metadata.exists() ? objects.buckets().all() : List.<Bucket>of())
+            (metadata.exists() ? objects.buckets().summaries() : List.<Bucket>of())
                     .stream()
                             .filter(bucket ->
                                     access.mayAll(caller, Permission.Action.READ, new ObjectName(bucket.name(), "")))

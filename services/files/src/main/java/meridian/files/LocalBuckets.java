@@ -47,7 +47,9 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
         return metadata.exists()
                 ? request(
                         "list the buckets",
-                        () -> objects.buckets().all().stream().map(Bucket::name).toList())
+                        () -> objects.buckets().summaries().stream()
+                                .map(Bucket::name)
+                                .toList())
                 : List.of();
     }
 

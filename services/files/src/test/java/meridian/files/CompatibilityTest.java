@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.files.maintenance.BucketMaintenance;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -272,5 +273,22 @@ class CompatibilityTest extends WithFiles {
         assertThat(s3.listObjectsV2(b -> b.bucket(BOX)).contents())
                 .extracting(S3Object::key)
                 .containsExactly("private");
+    }
+
+    @Test
+    void a_bucket_setting_is_limited_in_bytes() {
+        s3.createBucket(b -> b.bucket("large"));
+        assertThatThrownBy(() -> s3.putBucketWebsite(b -> b.bucket("large")
+                        .websiteConfiguration(site -> site.indexDocument(index -> index.suffix("€".repeat(16_000))))))
+                .hasMessageContaining("16 KiB");
+    }
+
+    @Test
+    void many_buckets_are_listed() {
+        List<String> names = IntStream.range(10, 50).mapToObj(i -> "many" + i).toList();
+        names.forEach(name -> s3.createBucket(b -> b.bucket(name)));
+        assertThat(s3.listBuckets(b -> b.prefix("many")).buckets())
+                .map(Bucket::name)
+                .isEqualTo(names);
     }
 }

@@ -1,9 +1,11 @@
 package meridian.files.meta;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.cluster.Table;
 import meridian.s3.S3Error;
 
@@ -16,8 +18,24 @@ public record Buckets(MetaStore meta) {
 
     public static final int BUCKETS_MAX = 1000;
 
-    public List<Bucket> all() {
-        return meta.all(Tables.BUCKETS).map(Bucket::of).toList();
+    /** The settings of a bucket can have 80 KiB. */
+    private static final int PAGE_ROWS = 16;
+
+    /** Returns all buckets, which are read during the iteration. */
+    public Iterable<Bucket> all() {
+        return () -> stream().iterator();
+    }
+
+    /** Returns all buckets without their settings, which together may not fit into memory. */
+    public List<Bucket> summaries() {
+        return stream()
+                .map(each -> new Bucket(
+                        each.name(), each.owner(), each.createdMillis(), each.home(), Map.of(), each.usage()))
+                .toList();
+    }
+
+    private Stream<Bucket> stream() {
+        return meta.all(Tables.BUCKETS, PAGE_ROWS).map(Bucket::of);
     }
 
     public Optional<Bucket> find(String name) {
@@ -49,7 +67,7 @@ public record Buckets(MetaStore meta) {
         nameError(bucket.name()).ifPresent(error -> {
             throw S3Error.InvalidBucketName.because(error);
         });
-        S3Error.TooManyBuckets.unless(all().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
+        S3Error.TooManyBuckets.unless(summaries().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
         meta.update(txn -> {
             S3Error.BucketAlreadyOwnedByYou.unless(
                     txn.get(Tables.bucket(bucket.name())).isEmpty(), "The bucket already exists.");

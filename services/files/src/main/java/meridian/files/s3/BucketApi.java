@@ -21,7 +21,7 @@ record BucketApi(ObjectStore objects, S3Access access, ObjectLockApi locks) {
         int most = request.number("max-buckets", PAGE_MAX, PAGE_MAX);
         S3Error.InvalidArgument.unless(most > 0, "max-buckets must be at least 1.");
         String region = request.parameter("bucket-region");
-        List<Bucket> visible = objects.buckets().all().stream()
+        List<Bucket> visible = objects.buckets().summaries().stream()
                 .filter(bucket -> bucket.name().startsWith(request.parameter("prefix"))
                         && bucket.name().compareTo(request.parameter("continuation-token")) > 0
                         && (region.isEmpty()

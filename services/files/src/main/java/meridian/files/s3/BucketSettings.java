@@ -14,7 +14,7 @@ import meridian.s3.Xml;
 
 /** Bucket subresources. Each is validated on PUT and stored verbatim. */
 record BucketSettings(Buckets buckets, S3Access access) {
-    private static final int CHARACTERS_MAX = 16 << 10;
+    private static final int BYTES_MAX = 16 << 10;
 
     enum Setting {
         Versioning,
@@ -54,7 +54,7 @@ record BucketSettings(Buckets buckets, S3Access access) {
     void put(S3Request request, Setting setting) throws IOException {
         String document = request.document();
         S3Error.EntityTooLarge.unless(
-                document.length() <= CHARACTERS_MAX, "A bucket configuration is limited to 16 KiB.");
+                Bytes.utf8(document).length() <= BYTES_MAX, "A bucket configuration is limited to 16 KiB.");
         String text =
                 switch (setting) {
                     case Versioning -> versioning(Xml.parse(document));

@@ -26,7 +26,7 @@ public record Quotas(Buckets buckets, long perUser, Supplier<Optional<String>> d
                         bucket.usage().bytes() < Long.parseLong(quota), "The bucket is at its quota."));
         S3Error.QuotaExceeded.unless(
                 perUser == 0
-                        || buckets.all().stream()
+                        || buckets.summaries().stream()
                                         .filter(each -> each.owner().equals(bucket.owner()))
                                         .mapToLong(each -> each.usage().bytes())
                                         .sum()
