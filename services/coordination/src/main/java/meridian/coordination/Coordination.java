@@ -1,5 +1,6 @@
 package meridian.coordination;
 
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
 import meridian.base.Randomness;
 import meridian.store.Store;
@@ -10,18 +11,32 @@ import meridian.store.Store;
  * it before the store.
  */
 public final class Coordination implements AutoCloseable {
+    private final CoordinationConfig config;
+    private final AtomicLong queueBytes;
     private final Threads threads;
     private final QueuedResource resource;
     private final SharedValues sharedValues;
 
     Coordination(Store store, CoordinationConfig config, Threads threads, Randomness randomness) {
+        this(store, config, threads, randomness, new AtomicLong());
+    }
+
+    private Coordination(
+            Store store, CoordinationConfig config, Threads threads, Randomness randomness, AtomicLong queueBytes) {
+        this.config = config;
+        this.queueBytes = queueBytes;
         this.threads = threads;
-        this.resource = new QueuedResource(store, config, threads, randomness);
+        this.resource = new QueuedResource(store, config, threads, randomness, queueBytes);
         this.sharedValues = new SharedValues(store, config);
     }
 
     public static Coordination open(Store store, CoordinationConfig config, Randomness randomness) {
         return new Coordination(store, config, new QueueThreads(config.threads()), randomness);
+    }
+
+    /** Opens one for another space of this node. Their queues share the memory limit. */
+    public Coordination openForSpace(Store space, Randomness randomness) {
+        return new Coordination(space, config, new QueueThreads(config.threads()), randomness, queueBytes);
     }
 
     public FencedLock lock(Bytes name) {

@@ -39,7 +39,6 @@ public final class CoordinationComponent implements Component<CoordinationConfig
         Coordination coordination =
                 Coordination.open(node.store(), config, node.ports().randomness());
         node.offer(Coordination.class, coordination);
-        node.offer(CoordinationConfig.class, config);
         AdminHandler locks = new AdminAuth(node).forUsers(new LocksPage(node.store())::list);
         return new RunningComponent() {
             @Override

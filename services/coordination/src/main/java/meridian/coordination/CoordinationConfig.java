@@ -23,7 +23,7 @@ public record CoordinationConfig(
                         "line-bytes-max",
                         Kinds.BYTES,
                         "64MiB",
-                        "Memory limit for the keys under all names of a space at which clients of this node wait."),
+                        "Memory limit for the keys under all names at which clients of this node wait."),
                 fields.value("threads", Kinds.COUNT, "2", "Threads that follow the wait queues of all names."),
                 fields.value(
                         "attempts-max", Kinds.COUNT, "100", "Retries of a change that conflicts with concurrent ones."),

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.base.Outcome.Refusal;
@@ -37,9 +38,10 @@ final class QueuedResource {
 
     private volatile boolean closed;
 
-    QueuedResource(Store store, CoordinationConfig config, Threads threads, Randomness randomness) {
+    QueuedResource(
+            Store store, CoordinationConfig config, Threads threads, Randomness randomness, AtomicLong queueBytes) {
         this.store = store;
-        this.queues = new WaitQueues(store, config, threads);
+        this.queues = new WaitQueues(store, config, threads, queueBytes);
         this.threads = threads;
         this.config = config;
         this.randomness = randomness;

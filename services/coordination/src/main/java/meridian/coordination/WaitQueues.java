@@ -7,8 +7,7 @@ import meridian.store.Store;
 final class WaitQueues {
     private final ReferenceCounted<Keys, WaitQueue> open;
 
-    WaitQueues(Store store, CoordinationConfig config, Threads threads) {
-        AtomicLong bytes = new AtomicLong();
+    WaitQueues(Store store, CoordinationConfig config, Threads threads, AtomicLong bytes) {
         this.open =
                 new ReferenceCounted<>(keys -> new WaitQueue(keys, store, config, threads, bytes), WaitQueue::close);
     }

@@ -10,7 +10,6 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
-import meridian.coordination.CoordinationConfig;
 import meridian.server.PortConfig;
 import meridian.server.PortOwner;
 import meridian.server.Sockets;
@@ -78,10 +77,9 @@ public final class EtcdComponent implements Component<EtcdConfig> {
                         metrics,
                         node.audit(),
                         Optional.of(node)));
-        CoordinationConfig recipes = node.use(CoordinationConfig.class);
+        Coordination recipes = node.use(Coordination.class);
         ServedSpaces served = new ServedSpaces(
-                etcdServer,
-                store -> Coordination.open(store, recipes, node.ports().randomness()));
+                etcdServer, store -> recipes.openForSpace(store, node.ports().randomness()));
         // Before the port opens, or the first clients would find no spaces.
         spaces.listen(served);
         try {

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.KeyRange;
 import meridian.base.Limit;
@@ -43,6 +44,10 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private static final int READ_AT_ONCE = 1 << 20;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
+    /** These are admitted even if other groups have used up the {@link Pool}. */
+    private static final int RESERVED_WATCHERS = 1000;
+
+    private final Pool pool;
     private final History history;
     private final Threads threads;
     private final StoreConfig.Watches config;
@@ -69,7 +74,22 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
 
     private record Sync(long revision, RangeWatcher watcher) {}
 
+    /** Counts the watchers of all groups. */
+    record Pool(Limit limit, AtomicLong weight) {
+        /** A quarter of the heap, at a kibibyte each. */
+        static final Pool OF_PROCESS = new Pool(Runtime.getRuntime().maxMemory() / 4 / 1024);
+
+        Pool(long max) {
+            this(new Limit("the node's heap for watchers", max), new AtomicLong());
+        }
+    }
+
     public WatchHub(History history, Threads threads, StoreConfig.Watches config) {
+        this(history, threads, config, Pool.OF_PROCESS);
+    }
+
+    WatchHub(History history, Threads threads, StoreConfig.Watches config, Pool pool) {
+        this.pool = pool;
         this.history = history;
         this.threads = threads;
         this.config = config;
@@ -90,8 +110,10 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     // From any thread.
 
     public Watcher watch(WatchQuery query, Watcher.Listener listener) {
-        if (!admit(query)) {
-            RefusedWatcher refused = new RefusedWatcher(new StoreError.TooManyRequests(limit), history.revision());
+        Optional<Limit> exceeded = admit(query);
+        if (exceeded.isPresent()) {
+            RefusedWatcher refused =
+                    new RefusedWatcher(new StoreError.TooManyRequests(exceeded.get()), history.revision());
             post(() -> listener.ready(refused));
             return refused;
         }
@@ -101,20 +123,31 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         return watcher;
     }
 
-    /** From here on changes are kept for the watcher; afterwards it reads the current revision. */
-    private boolean admit(WatchQuery query) {
+    /** Returns the limit that refuses it, if any. From here on changes are kept for the watcher; afterwards it reads the current revision. */
+    private Optional<Limit> admit(WatchQuery query) {
         synchronized (lock) {
-            if (closed || !limit.allows(weight + query.weight())) {
-                return false;
+            long next = weight + query.weight();
+            if (closed || !limit.allows(next)) {
+                return Optional.of(limit);
+            }
+            if (next > RESERVED_WATCHERS && !pool.limit.allows(pool.weight.get() + query.weight())) {
+                return Optional.of(pool.limit);
             }
             count(query, 1);
-            return true;
+            return Optional.empty();
+        }
+    }
+
+    private void addWeight(long more) {
+        if (!closed) {
+            weight += more;
+            pool.weight.addAndGet(more);
         }
     }
 
     private void count(WatchQuery query, int more) {
         watchers += more;
-        weight += (long) more * query.weight();
+        addWeight((long) more * query.weight());
         watchersOfPrevious += query.withPrevious() ? more : 0;
     }
 
@@ -191,6 +224,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     @Override
     public void close() {
         synchronized (lock) {
+            addWeight(-weight);
             closed = true;
             messages.clear();
             dropBacklog(backlogMissed);

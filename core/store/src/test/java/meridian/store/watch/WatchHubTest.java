@@ -360,6 +360,23 @@ class WatchHubTest {
     }
 
     @Test
+    void all_groups_share_a_limit_beyond_a_small_reserve() {
+        WatchHub.Pool pool = new WatchHub.Pool(3001);
+        String large = "k".repeat(3000 * 256);
+        WatchHub first = new WatchHub(history, new SimulatedThreads(simulation), StoreConfig.DEFAULT.watches(), pool);
+        hub = first;
+        assertThat(watch(large).ending()).isEmpty();
+
+        hub = new WatchHub(history, new SimulatedThreads(simulation), StoreConfig.DEFAULT.watches(), pool);
+        assertThat(watch(large).ending()).contains(new StoreError.TooManyRequests(pool.limit()));
+        try (Watcher small = watch("a")) {
+            assertThat(small.ending()).isEmpty();
+        }
+        first.close();
+        assertThat(watch(large).ending()).isEmpty();
+    }
+
+    @Test
     void writes_without_watchers_do_not_reach_the_next_watcher() {
         Watcher first = watch("a");
         settle();
