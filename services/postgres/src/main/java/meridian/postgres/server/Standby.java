@@ -4,6 +4,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import meridian.base.Poll;
 import meridian.base.Ticker;
 import meridian.postgres.catalog.Database;
@@ -24,9 +27,8 @@ public final class Standby {
     /** Short, because a failover may be waiting for this replica. */
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The position at which the oldest segment begins. Segments have the default size. */
-    private static final String OLDEST_WAL = """
-            SELECT min(substr(name, 9, 8) || '/' || substr(name, 23, 2)) || '000000' FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'""";
+    /** Segments have the default size. */
+    private static final long SEGMENT_BYTES = 16 << 20;
 
     private final Server server;
     private final Ticker ticker;
@@ -96,13 +98,26 @@ public final class Standby {
 
     private boolean waitsForRemovedWal() {
         try (SqlSession primary = new SqlSession(server.data().upstreamSocket(), "postgres", false, UPSTREAM_TIMEOUT)) {
+            long flushed = Position.parseLsn(primary.value("SELECT pg_current_wal_flush_lsn()"));
+            List<String> segments = primary.values("SELECT name FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'");
             return server.sql().holds(IDLE)
-                    && server.sql()
-                            .holds("pg_last_wal_replay_lsn() < " + SqlSession.literal(primary.value(OLDEST_WAL)));
+                    && hasGap(
+                            segments,
+                            Position.parseLsn(server.sql().value("SELECT pg_last_wal_replay_lsn()")),
+                            flushed);
         } catch (PostgresException _) {
             // The server logs the line again at its next attempt.
             return false;
         }
+    }
+
+    /** Whether a segment between two positions is missing. The oldest one does not tell, since a segment stays until it is archived. */
+    static boolean hasGap(List<String> segments, long from, long to) {
+        Set<Long> starts = segments.stream()
+                .map(name -> Position.parseLsn(name.substring(8, 16) + "/" + name.substring(22) + "000000"))
+                .collect(Collectors.toSet());
+        return !LongStream.iterate(from - from % SEGMENT_BYTES, start -> start < to, start -> start + SEGMENT_BYTES)
+                .allMatch(starts::contains);
     }
 
     /** PostgreSQL pauses the replay when the primary has raised a parameter above the standby's value. */
