@@ -10,6 +10,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Bytes;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
 import meridian.edge.GatewayComponent;
 import meridian.terminal.ClusterCommands;
 import meridian.terminal.ComponentContract;
@@ -29,6 +31,9 @@ class GatewayContractTest extends ComponentContract {
     private static final String PURGE_TOKEN = "the-token-without-access-control";
 
     private final Map<String, String> pages = new ConcurrentHashMap<>();
+
+    /** A node reports its port without a login only while access control is off. */
+    private final Map<NodeContext, Integer> ports = new HashMap<>();
 
     @AutoClose
     private final ScriptedOrigin origin = new ScriptedOrigin();
@@ -64,7 +69,9 @@ class GatewayContractTest extends ComponentContract {
 
     @Override
     protected int port(int node) {
-        return new GatewayNodes(cluster()).client(node).port();
+        return ports.computeIfAbsent(
+                cluster().node(node),
+                _ -> new GatewayNodes(cluster()).client(node).port());
     }
 
     @Override
