@@ -12,7 +12,7 @@
   <description>A web page on each node that shows the cluster and changes it</description>
 
   <properties>
-    <!-- Builds without the console's pages. They need Node.js, and there are none without it either. -->
+    <!-- Builds without the console's pages, which need Node.js. -->
     <skipConsole>false</skipConsole>
   </properties>
 

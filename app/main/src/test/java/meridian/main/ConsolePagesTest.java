@@ -51,7 +51,7 @@ class ConsolePagesTest {
     @BeforeEach
     void start() throws IOException, InterruptedException {
         if (ConsolePagesTest.class.getResource("/META-INF/console/index.html") == null) {
-            abandon("this build has no console: it was made without Node.js, or with -DskipConsole");
+            abandon("this build has no console: it was made with -DskipConsole");
         }
         Optional<Path> chromium = Browser.find();
         if (chromium.isEmpty()) {
