@@ -126,6 +126,8 @@
     <!-- Most test JVMs end before the optimising compiler pays off.
          C1 does not inline the rounds of Argon2 by itself, and every login runs them. -->
     <test.jit>-XX:TieredStopAtLevel=1 -XX:CompileCommand=quiet -XX:CompileCommand=inline,*Argon2BytesGenerator::* -XX:CompileCommand=inline,*Long*::rotateRight</test.jit>
+    <!-- The tiers that need other programs or much time. `./meridian test` has options for them. -->
+    <excludedGroups>process | conformance | long</excludedGroups>
     <test.parallel>true</test.parallel>
     <test.parallelism>4</test.parallelism>
     <junit.version>6.1.3</junit.version>
@@ -835,6 +837,18 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <!-- A test that is named with -Dtest runs whatever its tier. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
     </profile>
     <!-- What `./meridian package` adds. -->
     <profile>

@@ -1,6 +1,7 @@
 package meridian.postgres;
 
 import static meridian.testkit.Await.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -9,8 +10,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.base.Machine;
 import meridian.files.FilesComponent;
 import meridian.postgres.failover.Replica;
+import meridian.postgres.server.Installation;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
@@ -23,6 +26,7 @@ final class Databases implements AutoCloseable {
 
     /** @param settings keys of the section {@code postgres} */
     Databases(ClusterBuilder nodes, String settings) {
+        assumeInstalled();
         cluster = nodes.with(ClusterCommands.REQUIRED)
                 .with(new FilesComponent(), new PostgresComponent())
                 .settings("postgres: {" + settings + "}")
@@ -30,6 +34,14 @@ final class Databases implements AutoCloseable {
         commands = new ClusterCommands(cluster);
         commands.done("sql create shop");
         query(0, "CREATE TABLE t (n int)");
+    }
+
+    /** Skips the test on a machine without PostgreSQL, except in CI. */
+    static void assumeInstalled() {
+        assumeTrue(
+                System.getenv("CI") != null
+                        || !Installation.find(List.of(), Machine.disk()).isEmpty(),
+                Installation.ADVICE);
     }
 
     /** @param database may be followed by the driver's options, as in a URL */

@@ -18,6 +18,7 @@ class PostgresContractTest extends ComponentContract {
 
     @Override
     protected void prepare(ClusterCommands commands) {
+        Databases.assumeInstalled();
         commands.done("sql create shop");
         Databases.query(
                 cluster().port(0, "postgres"),
