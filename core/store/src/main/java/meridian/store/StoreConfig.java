@@ -159,7 +159,7 @@ public record StoreConfig(
                             "watchers-max",
                             Kinds.COUNT,
                             "100000",
-                            "Watchers of one space on this node. One with long keys counts once more for every 512 bytes. All spaces together have one for every 4 KiB of heap."),
+                            "Watchers of one space on this node. Those of all spaces may take a quarter of the heap."),
                     fields.value(
                             "queue-events-max",
                             Kinds.COUNT,

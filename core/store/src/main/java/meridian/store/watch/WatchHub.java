@@ -44,14 +44,11 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private static final int READ_AT_ONCE = 1 << 20;
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-    /** These are admitted even if other groups have used up the {@link Pool}. */
-    private static final int RESERVED_WATCHERS = 1000;
-
-    private final Pool pool;
     private final History history;
     private final Threads threads;
     private final StoreConfig.Watches config;
     private final Limit limit;
+    private final WatcherMemory.Account memory;
     private final QueuedBytes queuedBytes;
     private final AtomicLong fellBehind = new AtomicLong();
 
@@ -63,7 +60,6 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private long backlogMissed;
     private long offered;
     private int watchers;
-    private long weight;
     private int watchersOfPrevious;
     private boolean running;
     private volatile boolean closed;
@@ -74,22 +70,12 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
 
     private record Sync(long revision, RangeWatcher watcher) {}
 
-    /** Counts the watchers of all groups. */
-    record Pool(Limit limit, AtomicLong weight) {
-        /** A quarter of the heap, at a kibibyte each. */
-        static final Pool OF_PROCESS = new Pool(Runtime.getRuntime().maxMemory() / 4 / 1024);
-
-        Pool(long max) {
-            this(new Limit("the node's heap for watchers", max), new AtomicLong());
-        }
-    }
-
     public WatchHub(History history, Threads threads, StoreConfig.Watches config) {
-        this(history, threads, config, Pool.OF_PROCESS);
+        this(history, threads, config, WatcherMemory.OF_PROCESS);
     }
 
-    WatchHub(History history, Threads threads, StoreConfig.Watches config, Pool pool) {
-        this.pool = pool;
+    WatchHub(History history, Threads threads, StoreConfig.Watches config, WatcherMemory memory) {
+        this.memory = memory.account();
         this.history = history;
         this.threads = threads;
         this.config = config;
@@ -126,28 +112,19 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     /** Returns the limit that refuses it, if any. From here on changes are kept for the watcher; afterwards it reads the current revision. */
     private Optional<Limit> admit(WatchQuery query) {
         synchronized (lock) {
-            long next = weight + query.weight();
-            if (closed || !limit.allows(next)) {
+            if (closed || !limit.allows(watchers + 1L)) {
                 return Optional.of(limit);
             }
-            if (next > RESERVED_WATCHERS && !pool.limit.allows(pool.weight.get() + query.weight())) {
-                return Optional.of(pool.limit);
+            Optional<Limit> exceeded = memory.charge(WatcherMemory.sizeOf(query));
+            if (exceeded.isEmpty()) {
+                count(query, 1);
             }
-            count(query, 1);
-            return Optional.empty();
-        }
-    }
-
-    private void addWeight(long more) {
-        if (!closed) {
-            weight += more;
-            pool.weight.addAndGet(more);
+            return exceeded;
         }
     }
 
     private void count(WatchQuery query, int more) {
         watchers += more;
-        addWeight((long) more * query.weight());
         watchersOfPrevious += query.withPrevious() ? more : 0;
     }
 
@@ -166,6 +143,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     void leave(RangeWatcher watcher) {
         synchronized (lock) {
             count(watcher.query(), -1);
+            memory.release(WatcherMemory.sizeOf(watcher.query()));
         }
         post(() -> remove(watcher));
     }
@@ -224,8 +202,8 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     @Override
     public void close() {
         synchronized (lock) {
-            addWeight(-weight);
             closed = true;
+            memory.release(Long.MAX_VALUE);
             messages.clear();
             dropBacklog(backlogMissed);
         }

@@ -346,31 +346,18 @@ class WatchHubTest {
     }
 
     @Test
-    void watchers_with_long_keys_reach_the_limit_sooner() {
-        hub = new WatchHub(
-                history,
-                new SimulatedThreads(simulation),
-                new StoreConfig.Watches(1000, 4, 10_000, 1_000_000, 8, 100_000));
-        String key = "k".repeat(200_000);
-        Watcher first = watch(key);
-        assertThat(first.ending()).isEmpty();
-        assertThat(watch(key).ending()).containsInstanceOf(StoreError.TooManyRequests.class);
-        first.close();
-        assertThat(watch(key).ending()).isEmpty();
-    }
-
-    @Test
-    void all_groups_share_a_limit_beyond_a_small_reserve() {
-        WatchHub.Pool pool = new WatchHub.Pool(3001);
-        String large = "k".repeat(3000 * 256);
-        WatchHub first = new WatchHub(history, new SimulatedThreads(simulation), StoreConfig.DEFAULT.watches(), pool);
+    void the_watchers_of_all_groups_share_a_memory_limit_that_includes_their_keys() {
+        WatcherMemory memory = new WatcherMemory(2_002_000);
+        String large = "k".repeat(1_000_000);
+        WatchHub first = new WatchHub(history, new SimulatedThreads(simulation), SMALL, memory);
         hub = first;
+        watch(large).close();
         assertThat(watch(large).ending()).isEmpty();
 
-        hub = new WatchHub(history, new SimulatedThreads(simulation), StoreConfig.DEFAULT.watches(), pool);
-        assertThat(watch(large).ending()).contains(new StoreError.TooManyRequests(pool.limit()));
-        try (Watcher small = watch("a")) {
-            assertThat(small.ending()).isEmpty();
+        hub = new WatchHub(history, new SimulatedThreads(simulation), SMALL, memory);
+        assertThat(watch(large).ending()).containsInstanceOf(StoreError.TooManyRequests.class);
+        try (Watcher withinReserve = watch("a")) {
+            assertThat(withinReserve.ending()).isEmpty();
         }
         first.close();
         assertThat(watch(large).ending()).isEmpty();
