@@ -29,7 +29,7 @@ final class ClientMemory {
 
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
     private static final int REQUEST_BYTES = 1 << 10;
-    private static final int BODY_PART_BYTES = 128;
+    private static final long BODY_PART_BYTES = 128;
 
     private final LongSupplier bytesMax;
     private final Set<Account> open = new HashSet<>();

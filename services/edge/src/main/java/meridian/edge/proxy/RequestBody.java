@@ -100,6 +100,7 @@ final class RequestBody {
         sent.clear();
         unsent.forEach(HttpContent::release);
         unsent.clear();
+        heldBytes = 0;
         whole = false;
     }
 }
