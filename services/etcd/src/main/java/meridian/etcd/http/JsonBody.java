@@ -7,17 +7,21 @@ import java.util.List;
 
 /** Incrementally splits a body into its consecutive JSON values. */
 final class JsonBody {
-    /** Only these bytes delimit a value, and there may be megabytes of others. */
+    /** Only these bytes delimit values, and there may be megabytes of others. */
     private static final boolean[] SIGNS = new boolean[256];
 
     static {
-        for (char sign : "\"\\{}[] \t\r\n".toCharArray()) {
+        for (char sign : "\"\\{}[], \t\r\n".toCharArray()) {
             SIGNS[sign] = true;
         }
     }
 
+    /** A parsed member takes a hundred times its text. This allows six for each operation of the largest default transaction. */
+    private static final int MEMBERS_MAX = 60_000;
+
     private final int valueBytesMax;
     private final ByteArrayOutputStream value = new ByteArrayOutputStream();
+    private int members;
     private int depth;
     private boolean quoted;
     private boolean escaped;
@@ -85,6 +89,9 @@ final class JsonBody {
             quoted = !endsQuote;
             return false;
         }
+        if (next == ',' || next == '{' || next == '[') {
+            members++;
+        }
         switch (next) {
             case '"' -> quoted = true;
             case '{', '[' -> depth++;
@@ -100,6 +107,11 @@ final class JsonBody {
     }
 
     private void finish(List<byte[]> whole) {
+        if (members > MEMBERS_MAX) {
+            throw new TooLarge(
+                    "grpc: received message larger than max (a JSON value with more than " + MEMBERS_MAX + " members)");
+        }
+        members = 0;
         if (value.size() > 0) {
             whole.add(value.toByteArray());
             value.reset();
