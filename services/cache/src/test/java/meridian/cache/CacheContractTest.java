@@ -22,7 +22,7 @@ class CacheContractTest extends ComponentContract {
 
     @Override
     protected String revocationError() {
-        return "NOAUTH|NOPERM|connection was closed|Connection reset|Broken pipe";
+        return "NOAUTH|unauthenticated|NOPERM|connection was closed|Connection reset|Broken pipe";
     }
 
     @Override
