@@ -186,6 +186,9 @@ class StreamingTest {
             """);
         commands.enableAccessControl("admin m --prefix --on files");
         try {
+            // The file is not even read for a user without any grant on pipelines.
+            assertThat(commands.fails("flow run --user anna " + file)).contains("a permission with `--on flow`");
+            commands.done("role grant clerk read other --on flow --user root");
             assertThat(commands.fails("flow run --user anna " + file))
                     .contains("`admin annas --on flow`", "`write own --on topic`");
             assertThat(commands.fails("flow connection set x http://localhost --user anna"))
