@@ -57,7 +57,7 @@ class KafkaContractTest extends ComponentContract {
 
     @Override
     protected String revocationError() {
-        return "AuthorizationException|AuthenticationException";
+        return "AuthorizationException|its login was refused";
     }
 
     @Override
@@ -119,7 +119,8 @@ class KafkaContractTest extends ComponentContract {
                     producer.send(new ProducerRecord<>(PARTITION.topic(), key, value))
                             .get(15, TimeUnit.SECONDS);
                 } catch (InterruptedException | ExecutionException | TimeoutException e) {
-                    throw new IllegalStateException(e);
+                    throw new IllegalStateException(
+                            e + (wasLoginRefused(producer) ? "; its login was refused" : ""), e);
                 }
             }
 
@@ -136,6 +137,13 @@ class KafkaContractTest extends ComponentContract {
                 producer.close(Duration.ZERO);
             }
         };
+    }
+
+    /** A producer whose connection was closed logs in again, and reports a refusal only in its metrics. */
+    private static boolean wasLoginRefused(KafkaProducer<?, ?> producer) {
+        return producer.metrics().values().stream()
+                .anyMatch(metric -> metric.metricName().name().equals("failed-authentication-total")
+                        && (double) metric.metricValue() > 0);
     }
 
     private static void consumeAll(Map<String, Object> settings, Map<String, String> into) {
