@@ -1,4 +1,6 @@
 name: shop
+home: local
+survive: zone
 
 spaces:
   orders: {sharded: true, port: 3001}
