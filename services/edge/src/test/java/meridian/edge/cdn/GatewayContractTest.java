@@ -98,7 +98,7 @@ class GatewayContractTest extends ComponentContract {
                 return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/" + key));
             }
 
-            /** A purge gets 504 if it is committed, but a node has not confirmed it. */
+            // A purge gets 504 if it is committed, but a node has not confirmed it.
             private String send(HttpRequest.Builder request) {
                 HttpResponse<String> response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
                         .join();
