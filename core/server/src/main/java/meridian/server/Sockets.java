@@ -95,8 +95,14 @@ public final class Sockets implements AutoCloseable {
         return new Bootstrap().group(loop).channelFactory(() -> kept(loops.newDatagrams()));
     }
 
+    /** A new channel can be closed only once it has its event loop, which is when an initializer runs. */
     private <C extends Channel> C kept(C channel) {
-        keep(channel);
+        channel.pipeline().addLast(new ChannelInitializer<>() {
+            @Override
+            protected void initChannel(Channel registered) {
+                keep(registered);
+            }
+        });
         return channel;
     }
 
