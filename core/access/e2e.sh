@@ -3,11 +3,12 @@
 . .ci/lib.sh
 
 n1=127.0.0.1:2379 n2=127.0.0.1:2389 n3=127.0.0.1:2399
-etcdctl_as_root() { etcdctl --endpoints="$1" --user root:secret "${@:2}"; }
+etcdctl_as_root() { etcdctl --endpoints="$1" --user root:hunter2 "${@:2}"; }
 etcdctl_as_anna() { etcdctl --endpoints="$1" --user anna:annas "${@:2}"; }
 etcdctl_as_owner() { etcdctl --endpoints="$1" --user "root:$(./meridian access secret --endpoints "$1")" "${@:2}"; }
-refused "owner's secret" etcdctl --endpoints=$n1 user add root:secret
-etcdctl_as_owner $n1 user add root:secret
+owners_secret=$(./meridian access secret --endpoints $n1)
+refused "owner's secret" etcdctl --endpoints=$n1 user add root:hunter2
+etcdctl_as_owner $n1 user add root:hunter2
 etcdctl_as_owner $n2 auth enable
 refused 'user name is empty' etcdctl --endpoints=$n3 put app/color red
 refused 'invalid user ID or password' etcdctl --endpoints=$n3 --user root:wrong put app/color red
@@ -28,7 +29,7 @@ for node in $n1 $n2 $n3; do
 done
 etcdctl_as_root $n2 role revoke-permission reader --prefix=true app/
 for node in $n1 $n2 $n3; do refused 'permission denied' etcdctl_as_anna $node get app/color; done
-MERIDIAN_PASSWORD=secret ./meridian user list --user root
+MERIDIAN_PASSWORD=hunter2 ./meridian user list --user root
 ./meridian audit --refused --user anna --output json | grep -q '"reason" : "etcdserver: permission denied"'
 token=$(MERIDIAN_PASSWORD=annas ./meridian token create --user anna --name ci)
 for node in $n1 $n2 $n3; do
@@ -36,10 +37,10 @@ for node in $n1 $n2 $n3; do
   post_v3 $node lease/leases '{}' -H "Authorization: Bearer $token" >/dev/null
   MERIDIAN_TOKEN=$token refused 'permission denied' ./meridian kv get app/color --endpoints $node
 done
-id=$(MERIDIAN_PASSWORD=secret ./meridian token list --of anna --user root | awk '$3 == "ci" {print $1}')
+id=$(MERIDIAN_PASSWORD=hunter2 ./meridian token list --of anna --user root | awk '$3 == "ci" {print $1}')
 MERIDIAN_PASSWORD=annas ./meridian token revoke "$id" --user anna --endpoints $n2
 for node in $n1 $n2 $n3; do
   MERIDIAN_TOKEN=$token refused 'invalid auth token' ./meridian member list --endpoints $node
 done
-if grep -l -e secret -e annas -e "$token" "$MERIDIAN_DATA"/*/{audit*.jsonl,node.log}; then exit 1; fi
+if grep -l -e hunter2 -e "$owners_secret" -e annas -e "$token" "$MERIDIAN_DATA"/*/{audit*.jsonl,node.log}; then exit 1; fi
 etcdctl_as_root $n1 auth disable
