@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What other users of the machine cannot do while access control is off. */
+/** Checks what other users of the machine cannot do while access control is off. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OwnerSecretTest {

@@ -31,7 +31,7 @@ public enum AccessProblem {
     /** Access control is off, and the caller has not presented the owner's secret. */
     OWNER_REQUIRED;
 
-    /** What all protocols say that {@link #OWNER_REQUIRED} requires. */
+    /** All protocols end their message for {@link #OWNER_REQUIRED} with this text. */
     public static final String OWNERS_SECRET =
             "the owner's secret while access control is off. The meridian command supplies it for the node's user on the node's machine, and `meridian access secret` prints it. Each node has its own.";
 }

@@ -19,7 +19,7 @@ final class CallQuotas {
     private final Pool users = new Pool();
     private final Pool root = new Pool();
 
-    /** What a running call holds. */
+    /** A running call holds its permit and its memory until it releases this. */
     @FunctionalInterface
     interface Charge {
         void release();

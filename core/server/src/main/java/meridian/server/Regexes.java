@@ -11,7 +11,7 @@ import java.util.regex.MatchResult;
 public final class Regexes {
     private static final int LENGTH_MAX = 1000;
 
-    /** Of the program, and so of the steps for each character of a text. */
+    /** Limits the size of the compiled program, and so the steps for each character of a text. */
     private static final int SIZE_MAX = 2000;
 
     /** A count, and what precedes it if that may be the end of more than one character's expression. */

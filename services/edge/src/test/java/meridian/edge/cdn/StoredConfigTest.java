@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What the user who writes the key of {@code edge.key} can reach. */
+/** Checks what the user who writes the key of {@code edge.key} can reach. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredConfigTest {

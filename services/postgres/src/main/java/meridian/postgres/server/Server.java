@@ -45,7 +45,7 @@ public final class Server implements Supervisor.Program {
     private Map<String, String> applied;
     private volatile String fatal = "";
 
-    /** What a server reports in its log. Once it accepts connections its users can forge any line, so a later one is only a hint. */
+    /** A server reports these events in its log. Once it accepts connections its users can forge any line, so a later one is only a hint. */
     public enum Event {
         ACCEPTS_CONNECTIONS("postmaster: LOG: +database system is ready to accept"),
         REPLAYED_LOCAL_WAL("startup: LOG: +waiting for WAL to become available"),
