@@ -39,6 +39,14 @@ install_shop() {
   ./meridian build --workers
 }
 
+# build_packages: creates the packages in $packages, unless another stage has created them from the same sources.
+build_packages() {
+  packages=$PWD/target/nightly-packages
+  ./meridian --version # builds what has changed
+  [[ -s $packages/SHA256SUMS && -z $(find target/builds/current/stamp packaging ops client junit -name target -prune -o \
+    -type f -newer "$packages/SHA256SUMS" -print -quit) ]] || ./meridian package --workers "$packages"
+}
+
 # refused PATTERN COMMAND…: the command must fail, and print the pattern.
 refused() {
   if "${@:2}" >"$SCRATCH/refused.txt" 2>&1; then echo "Expected a failure: ${*:2}"; exit 1; fi
