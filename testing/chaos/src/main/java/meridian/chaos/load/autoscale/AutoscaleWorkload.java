@@ -80,7 +80,7 @@ public final class AutoscaleWorkload implements Workload {
         server.setExecutor(Thread::startVirtualThread);
     }
 
-    /** Only for runs with this workload: they let any client of a node run commands. */
+    /** These settings enable the process driver, so only runs with this workload use them. */
     public static String settings(String harness) {
         return "autoscale: {process: {enabled: true}, endpoints: {chaos: {url: 'http://" + harness + ":" + PORT
                 + "/'}}}\ncluster: {dead-after: 3s}\n";
@@ -129,8 +129,9 @@ public final class AutoscaleWorkload implements Workload {
     }
 
     private void send(ApiCall<String, ?> call, String request) {
-        try (StoreClient client = new StoreClient(stage.endpoints().getFirst())) {
-            call.send(new ClusterConnection(client.channel(), TIMEOUT), request);
+        Endpoint node = stage.endpoints().getFirst();
+        try (StoreClient client = new StoreClient(node)) {
+            call.send(new ClusterConnection(client.channel(), TIMEOUT).with(node.ownerSecret()), request);
         }
     }
 
