@@ -23,7 +23,7 @@ record ServerFolder(Path root, Disk disk) {
     }
 
     boolean hasSnapshot() {
-        return Stream.of(data().resolve("version-2"), root.resolve("import"))
+        return Stream.of(current(), root.resolve("import"))
                 .map(disk::list)
                 .flatMap(List::stream)
                 .anyMatch(file -> String.valueOf(file.getFileName()).startsWith("snapshot."));
@@ -38,56 +38,80 @@ record ServerFolder(Path root, Disk disk) {
             content.forEachRemaining(out::write);
             out.force();
         }
-        disk.forceFolder(draft);
-        disk.delete(root.resolve("import"));
-        disk.rename(draft, root.resolve("import"));
-        disk.forceFolder(root);
+        rename(draft, "import");
+    }
+
+    private Path current() {
+        return data().resolve("version-2");
     }
 
     private Path nameFile() {
-        return data().resolve("version-2/meridian-disk");
+        return current().resolve("meridian-disk");
     }
 
     /**
      * A new server begins empty, since its data may be of another ensemble. The survivor of a recovery keeps its own, or takes what the
-     * operator has put into {@code import}. Replaced files stay in {@code replaced}.
+     * operator has put into {@code import}. Replaced files stay in {@code replaced}. After a crash, it continues where it stopped.
      *
      * @return the configuration folder
      */
     Path prepare(Ensemble ensemble, int id) {
         Path configuration = root.resolve(
                 "server-" + id + "-" + Integer.toHexString(ensemble.secret().hashCode()));
-        Path imported = root.resolve("import");
-        if (!disk.exists(configuration)) {
-            if (ensemble.survivor() != id) {
-                replaceWith(List.of());
-            } else if (!disk.list(imported).isEmpty()) {
-                replaceWith(disk.list(imported));
-                disk.delete(root.resolve("imported"));
-                disk.rename(imported, root.resolve("imported"));
-            }
-            disk.createFolders(configuration);
+        if (disk.exists(configuration)) {
+            return configuration;
         }
+        boolean survivor = ensemble.survivor() == id;
+        boolean importing = survivor && !disk.list(root.resolve("import")).isEmpty();
+        // This marker keeps a partly copied import from being taken for the old files.
+        Path cleared = root.resolve("cleared-for-" + configuration.getFileName());
+        if ((!survivor || importing) && !disk.exists(cleared)) {
+            moveToReplaced();
+            disk.createFolders(cleared);
+        }
+        if (importing) {
+            copyImport();
+        }
+        disk.createFolders(configuration);
+        disk.delete(cleared);
         return configuration;
     }
 
-    private void replaceWith(List<Path> files) {
-        Path current = data().resolve("version-2");
-        Path replaced = root.resolve("replaced");
-        List<Path> old = disk.list(current).stream()
-                .filter(file -> !file.equals(nameFile()))
-                .toList();
-        if (!old.isEmpty()) {
-            disk.delete(replaced);
-            disk.createFolders(replaced);
-            old.forEach(file -> disk.rename(file, replaced.resolve(file.getFileName())));
+    private void moveToReplaced() {
+        Path draft = root.resolve("replaced.new");
+        for (Path file : dataFiles(current())) {
+            disk.createFolders(draft);
+            disk.rename(file, draft.resolve(file.getFileName()));
         }
-        files.stream().filter(file -> !file.endsWith(nameFile().getFileName())).forEach(file -> {
-            try (Disk.Appender copy = disk.create(current.resolve(file.getFileName()))) {
+        if (disk.exists(draft)) {
+            disk.forceFolder(current());
+            rename(draft, "replaced");
+        }
+    }
+
+    private void copyImport() {
+        dataFiles(current()).forEach(disk::delete);
+        for (Path file : dataFiles(root.resolve("import"))) {
+            try (Disk.Appender copy = disk.create(current().resolve(file.getFileName()))) {
                 disk.copy(file, copy::write);
                 copy.force();
             }
-        });
-        disk.forceFolder(current);
+        }
+        disk.forceFolder(current());
+        rename(root.resolve("import"), "imported");
+    }
+
+    private List<Path> dataFiles(Path folder) {
+        return disk.list(folder).stream()
+                .filter(file -> !file.endsWith(nameFile().getFileName()))
+                .toList();
+    }
+
+    /** Durably gives a folder the name of another one, which is deleted. */
+    private void rename(Path folder, String name) {
+        disk.forceFolder(folder);
+        disk.delete(root.resolve(name));
+        disk.rename(folder, root.resolve(name));
+        disk.forceFolder(root);
     }
 }
