@@ -99,10 +99,10 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                         .isEmpty();
     }
 
-    /** Makes the master key sufficient for a restore. */
+    /** Makes the master key sufficient for a restore. A damaged copy is replaced, since every backup needs it. */
     public void add(Keyring keyring) {
         String file = KEYRINGS + keyring.masterKeyId();
-        if (read(file).isEmpty()) {
+        if (read(file).filter(stored -> Arrays.equals(stored, keyring.encode())).isEmpty()) {
             storage.put(file, keyring.encode());
         }
     }

@@ -29,6 +29,7 @@ import meridian.base.Randomness;
 import meridian.component.BackupSource;
 import meridian.s3.StorageLocation;
 import meridian.server.Refusal;
+import meridian.server.encryption.Keyring;
 import meridian.server.encryption.MasterKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -327,5 +328,55 @@ class RepositoryTest {
         repository.claim(Bytes.utf8("old"));
         encrypt();
         assertThatThrownBy(() -> repository.claim(Bytes.utf8("old"))).hasMessageContaining("encryption");
+    }
+
+    private MasterKeys masterKeys(String... digits) {
+        Path file = home.resolve(String.join("", digits) + ".key");
+        disk.replace(
+                file,
+                Bytes.utf8(Stream.of(digits)
+                                .map(digit -> digit.repeat(2 * Encryption.KEY_BYTES))
+                                .collect(Collectors.joining("\n")))
+                        .array());
+        return new MasterKeys(Optional.of(file), Optional.empty());
+    }
+
+    @Test
+    void after_a_rotation_only_the_new_master_key_opens_the_earlier_backups() throws Exception {
+        Repository locked = repository;
+        Keyring keyring = Keyring.generate(masterKeys("1"), disk);
+        locked.add(keyring);
+        repository = locked.unlock(masterKeys("1"), disk);
+        Backup backup = backUp(records(1, 100, 1));
+
+        Keyring rotated = keyring.rotate(masterKeys("2", "1"), disk);
+        locked.add(rotated);
+        locked.retainOnly(rotated);
+
+        assertThatThrownBy(() -> locked.unlock(masterKeys("1"), disk)).hasMessageContaining("master key");
+        assertThatThrownBy(() -> locked.unlock(new MasterKeys(Optional.empty(), Optional.empty()), disk))
+                .hasMessageContaining("pass --key-file");
+        repository = locked.unlock(masterKeys("2"), disk);
+        assertHas(backup, records(1, 100, 1));
+    }
+
+    @Test
+    void a_damaged_keyring_is_reported_and_replaced_by_the_next_backup() {
+        Keyring keyring = Keyring.generate(masterKeys("1"), disk);
+        repository.add(keyring);
+        disk.walk(home).stream()
+                .filter(file -> file.toString().endsWith(keyring.masterKeyId()))
+                .forEach(file -> disk.replace(file, new byte[3]));
+        assertThatThrownBy(() -> repository.unlock(masterKeys("1"), disk)).hasMessageContaining("damaged");
+
+        repository.add(keyring);
+
+        assertThat(repository.unlock(masterKeys("1"), disk).isEncrypted()).isTrue();
+    }
+
+    @Test
+    void a_missing_backup_is_named() {
+        assertThatThrownBy(() -> repository.find("")).hasMessageContaining("no complete backup");
+        assertThatThrownBy(() -> repository.find("monday")).hasMessage("There is no backup monday.");
     }
 }
