@@ -1,16 +1,12 @@
 package meridian.flow;
 
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import meridian.base.NodeId;
-import meridian.cluster.ClusterMember;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
@@ -50,45 +46,31 @@ final class Scheduler {
             return;
         }
         Map<NodeId, Integer> capacities = capacities();
-        Map<NodeId, Integer> free = new HashMap<>(capacities);
-        active.forEach(each ->
-                state.host(each.name()).get().ifPresent(host -> free.merge(new NodeId(host), -1, Integer::sum)));
-        active.forEach(each -> place(each, capacities, free));
+        HostChooser chooser = new HostChooser(
+                node.cluster().members().stream()
+                        .filter(member -> !node.cluster().isDown(member))
+                        .toList(),
+                capacities);
+        active.forEach(each -> state.host(each.name()).get().map(NodeId::new).ifPresent(chooser::occupy));
+        active.forEach(each -> place(each, chooser));
     }
 
     Map<NodeId, Integer> capacities() throws InterruptedException, ExecutionException {
         return capacity.callAll(true, TIMEOUT).get();
     }
 
-    /** A pipeline moves when its node is lost or cannot run it, and back to its home region when a node there can. */
-    private void place(FlowState.Deployed pipeline, Map<NodeId, Integer> capacities, Map<NodeId, Integer> free) {
+    private void place(FlowState.Deployed pipeline, HostChooser chooser) {
         JsonRow<String> row = state.host(pipeline.name());
         Optional<String> assigned = row.get();
-        Predicate<ClusterMember> atHome =
-                member -> member.site().region().equals(pipeline.version().home());
-        List<ClusterMember> usable = node.cluster().members().stream()
-                .filter(member -> !member.draining()
-                        && !node.cluster().isDown(member)
-                        && capacities.getOrDefault(member.node(), 1) > 0)
-                .toList();
-        Optional<ClusterMember> current = usable.stream()
-                .filter(member -> assigned.equals(Optional.of(member.node().name())))
-                .findFirst();
         boolean needsWorker = pipeline.deployment().goal() == Deployment.Goal.RUNNING;
-        usable.stream()
-                .filter(member -> member.isAlive()
-                        && capacities.containsKey(member.node())
-                        && (!needsWorker || free.getOrDefault(member.node(), 0) > 0))
-                .max(Comparator.comparing(atHome::test).thenComparing(member -> free.getOrDefault(member.node(), 0)))
-                .filter(best -> current.isEmpty() || (needsWorker && !atHome.test(current.get()) && atHome.test(best)))
-                .ifPresent(best -> {
+        chooser.move(assigned.map(NodeId::new), pipeline.version().home(), needsWorker)
+                .ifPresent(host -> {
                     state.update(txn -> {
                         if (row.get(txn).equals(assigned)) {
-                            row.put(txn, best.node().name());
+                            row.put(txn, host.name());
                         }
                     });
-                    free.merge(best.node(), -1, Integer::sum);
-                    LOG.info("Assigned pipeline {} to {}", pipeline.name(), best.node());
+                    LOG.info("Assigned pipeline {} to {}", pipeline.name(), host);
                 });
     }
 }
