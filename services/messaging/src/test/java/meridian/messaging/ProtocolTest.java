@@ -53,6 +53,8 @@ class ProtocolTest {
             SUB a..b 1|                                      ; -ERR 'Invalid Subject'|
             POST / HTTP/1.1|                                 ; -ERR 'Unknown Protocol Operation'|<closed>
             PUB a 1|xx|                                      ; -ERR 'Unknown Protocol Operation'|<closed>
+            SUB a|                                           ; -ERR 'Parser Error'|<closed>
+            SUB a 1|SUB a 1|PUB a 0||                        ; MSG a 1 0||
             PUB a -1|                                        ; -ERR 'Parser Error'|<closed>
             HPUB a 2 1|                                      ; -ERR 'Parser Error'|<closed>
             SUB a b c d e f|                                 ; -ERR 'Parser Error'|<closed>
@@ -61,6 +63,20 @@ class ProtocolTest {
             """)
     void a_session(String sent, String received) {
         assertThat(nodes.client(0).exchange(sent)).isEqualTo(received);
+    }
+
+    @Test
+    void a_client_is_held_to_the_options_that_it_has_declared() {
+        assertThat(nodes.client(0, ",'headers':false,'no_responders':false").exchange("HPUB a 12 12|NATS/1.0|||"))
+                .isEqualTo("-ERR 'message headers not supported'|<closed>");
+        assertThat(nodes.client(0, ",'pedantic':true").exchange("PUB a.* 0||"))
+                .isEqualTo("-ERR 'Invalid Publish Subject'|");
+    }
+
+    @Test
+    void a_very_long_subscription_id_is_refused() {
+        assertThat(nodes.client(0).exchange("SUB a " + "1".repeat(1000) + "|"))
+                .isEqualTo("-ERR 'Parser Error'|<closed>");
     }
 
     @Test

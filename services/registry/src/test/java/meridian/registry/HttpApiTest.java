@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.cluster.SystemState;
@@ -105,6 +106,23 @@ class HttpApiTest {
         assertThat(block("kv/none?stale").join().statusCode()).isEqualTo(429);
         queries.forEach(query -> query.cancel(true));
         awaitWaiting(0);
+    }
+
+    @Test
+    void a_registration_with_an_invalid_check_leaves_nothing_behind() {
+        String node = "{'Node':'partial','Address':'192.0.2.1','Service':{'Service':'partial'},'Checks':[%s]}";
+        String tooMany = IntStream.range(0, 300)
+                .mapToObj("{'CheckID':'c%d','Name':'c'}"::formatted)
+                .collect(Collectors.joining(","));
+
+        assertThat(consul.send("PUT", "catalog/register", node.formatted("{'Name':'c','ServiceID':'other'}"))
+                        .body())
+                .contains("does not exist");
+        assertThat(consul.send("PUT", "catalog/register", node.formatted(tooMany))
+                        .body())
+                .contains("at most");
+        assertThat(consul.get("catalog/nodes").findValuesAsText("Node")).doesNotContain("partial");
+        assertThat(consul.get("catalog/service/partial")).isEmpty();
     }
 
     @Test
