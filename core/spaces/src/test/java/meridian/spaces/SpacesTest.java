@@ -1,21 +1,21 @@
 package meridian.spaces;
 
+import static meridian.spaces.TestSpaces.done;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
-import meridian.base.Outcome;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.RegionStatus;
 import meridian.protocol.SpaceStatus;
@@ -70,6 +70,26 @@ class SpacesTest {
                 .isInstanceOf(Reply.NotApplied.class)
                 .asString()
                 .contains("us needs nodes in 3 zones");
+    }
+
+    @Test
+    void an_impossible_split_or_move_is_refused_with_its_reason() {
+        Spaces spaces = spaces(EU);
+        Map.of(
+                        "orders is not sharded",
+                        spaces.split("orders", Bytes.utf8("m")),
+                        "default is not sharded",
+                        spaces.setHome(Spaces.DEFAULT, Bytes.utf8("m"), "us"),
+                        "no node is in mars",
+                        spaces.setHome("orders", "mars"),
+                        "has no leader",
+                        spaces.setHome("carts", "us"),
+                        "there is no space",
+                        spaces.setHome("missing", "us"))
+                .forEach((reason, reply) -> assertThat(reply.join())
+                        .isInstanceOf(Reply.NotApplied.class)
+                        .asString()
+                        .contains(reason));
     }
 
     @Test
@@ -196,20 +216,7 @@ class SpacesTest {
     }
 
     private Store store(int node, String space) {
-        CompletableFuture<Store> found = new CompletableFuture<>();
-        spaces(node).listen(new Spaces.Listener() {
-            @Override
-            public void opened(String name, Store store, int port) {
-                if (name.equals(space)) {
-                    found.complete(store);
-                }
-            }
-
-            @Override
-            public void closing(String name) {}
-        });
-        await(true, found::isDone);
-        return found.join();
+        return new TestSpaces(cluster, node).store(space);
     }
 
     private static CreateSpaceRequest.Builder request(String name) {
@@ -228,17 +235,5 @@ class SpacesTest {
 
     private static RangeQuery query(String key) {
         return RangeQuery.of(KeyRange.single(Bytes.utf8(key)));
-    }
-
-    /** Retries only a request that was valid and not applied, as clients do. */
-    private static <T> T done(Supplier<CompletableFuture<Reply<T>>> request) {
-        Reply<T> reply = await(
-                "the request to be applied",
-                () -> request.get().join(),
-                each -> !(each instanceof Reply.NotApplied<T> failed) || failed.refusal() == Outcome.Refusal.INVALID);
-        if (reply instanceof Reply.Done<T> done) {
-            return done.value();
-        }
-        throw new AssertionError(reply);
     }
 }

@@ -6,35 +6,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
 import meridian.component.HttpException;
-import meridian.protocol.ShardStatus;
 import meridian.spaces.OpenSpaces;
 import meridian.spaces.SpaceHealthText;
 import meridian.spaces.Spaces;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
-import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
-import meridian.store.WatchQuery;
-import meridian.store.Watcher;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
@@ -44,10 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Shards on real nodes, through the commands. */
+/** Shards together with commands, access control and backups. {@code ShardsTest} in core/spaces tests the shards themselves. */
 @Tag("node")
 @Timeout(300)
-class ShardsTest {
+class ShardCommandsTest {
     private static ClusterBuilder nodes(int count) {
         return TestCluster.ofSize(count).with(ClusterCommands.REQUIRED);
     }
@@ -84,38 +74,17 @@ class ShardsTest {
     }
 
     @Test
-    void a_shard_splits_and_moves_without_a_failed_write_or_a_gap_in_a_watch() {
+    void commands_split_and_move_shards_and_show_their_bounds_only_to_root() {
         try (TestCluster cluster =
                 TestCluster.inRegions("eu", "us").with(ClusterCommands.REQUIRED).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             commands.done("space create bank --sharded --survive none --copies 1 --home eu");
-            Store store = store(cluster, 1, "bank");
-            try (Watcher watcher = store.watch(new WatchQuery(KeyRange.ALL, 2, true, true, false), _ -> {})) {
-                List<Long> written = writeDuring(
-                        () -> {
-                            commands.done("space split bank");
-                            assertThat(commands.done("space move bank --shard-of us/ --home us"))
-                                    .containsPattern(
-                                            "(?s)\\[\\.\\.\\., u\\) .* eu +n1 .*\\[u, \\.\\.\\.\\) .* us +n2 ");
-                        },
-                        primed(store),
-                        "eu/ann",
-                        "us/bob");
-
-                List<Long> seen = new ArrayList<>();
-                await(
-                        written.stream()
-                                .flatMap(revision -> Stream.of(revision, revision))
-                                .toList(),
-                        () -> {
-                            watcher.poll(1 << 20).events().forEach(event -> seen.add(event.revision()));
-                            return seen.stream().skip(2).toList();
-                        });
-            }
-            await(
-                    List.of(1, 1),
-                    () -> List.of(
-                            replicas(cluster, 0).size(), replicas(cluster, 1).size()));
+            put(store(cluster, 1, "bank"), Bytes.EMPTY, "eu/ann", "us/bob");
+            commands.done("space split bank");
+            assertThat(commands.done("space move bank --shard-of us/ --home us"))
+                    .containsPattern("(?s)\\[\\.\\.\\., u\\) .* eu +n1 .*\\[u, \\.\\.\\.\\) .* us +n2 ");
+            assertThat(commands.done("space move bank --home us")).containsPattern("bank +us ");
+            assertThat(commands.fails("space move bank --home mars")).contains("no node is in mars");
             assertThat(commands.fails("space split bank --at u")).contains("already starts at this key");
             assertThat(commands.fails("lock audit --space bank -- true")).contains("a sharded space has no leases");
             commands.enableAccessControl("read eu/ann --on space:bank");
@@ -128,88 +97,6 @@ class ShardsTest {
         }
     }
 
-    private static Store primed(Store store) {
-        put(store, Bytes.EMPTY, "eu/ann", "us/bob");
-        return store;
-    }
-
-    private static List<String> replicas(TestCluster cluster, int node) {
-        return Stream.ofNullable(
-                        cluster.dataFolder(node).resolve("spaces").toFile().list())
-                .flatMap(Stream::of)
-                .toList();
-    }
-
-    private static List<ShardStatus> shards(TestCluster cluster) {
-        return cluster.node(0).use(Spaces.class).survey().join().getSpaces(1).getShardsList();
-    }
-
-    /** The bytes that each node stores, once nothing is under way. */
-    private static Map<String, Long> awaitSettled(TestCluster cluster, Predicate<Map<String, Long>> condition) {
-        for (long begin = Machine.ticker().nanos();
-                ;
-                LockSupport.parkNanos(Duration.ofMillis(500).toNanos())) {
-            List<ShardStatus> shards = shards(cluster);
-            Map<String, Long> bytes = new TreeMap<>();
-            shards.forEach(shard -> shard.getGroup()
-                    .getReplicasList()
-                    .forEach(replica -> bytes.merge(replica.getNode(), shard.getSizeBytes(), Long::sum)));
-            if (shards.stream()
-                            .allMatch(shard -> SpaceHealthText.activity(shard).isEmpty()
-                                    && shard.getGroup().getReplicasCount()
-                                            == shard.getGroup().getWantedVotersCount()
-                                    && shard.getSizeBytes() > 0)
-                    && condition.test(bytes)) {
-                return bytes;
-            }
-            assertThat(Machine.ticker().since(begin))
-                    .as(
-                            "%s %s",
-                            bytes,
-                            shards.stream()
-                                    .map(shard -> shard.getSizeBytes() + " " + SpaceHealthText.activity(shard))
-                                    .toList())
-                    .isLessThan(Duration.ofSeconds(90));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void shards_split_by_size_spread_to_new_nodes_and_heal_without_a_command() {
-        try (TestCluster cluster = nodes(3).settings(
-                        "spaces: {replace-after: 5s, split-size: 1MiB}\ncluster: {dead-after: 2s}")
-                .start()) {
-            new ClusterCommands(cluster).done("space create events --sharded");
-            Store store = store(cluster, 0, "events");
-            int keys = 600;
-            IntStream.range(0, keys)
-                    .forEach(i -> put(store, Bytes.wrap(new byte[10_000]), "%03d".formatted(i * 77 % keys)));
-            long onThree = Collections.max(awaitSettled(
-                            cluster, _ -> shards(cluster).stream().allMatch(shard -> shard.getSizeBytes() <= 1 << 20))
-                    .values());
-
-            IntStream.range(0, 3).forEach(_ -> cluster.add());
-            Map<String, Long> onSix = awaitSettled(cluster, bytes -> Collections.max(bytes.values()) * 1.8 <= onThree);
-            System.out.println("bytes per node: " + onThree + " on three nodes, then " + onSix);
-            cluster.stop(1);
-            awaitSettled(cluster, bytes -> !bytes.containsKey("n2"));
-            assertThat(shards(cluster)).allMatch(shard -> shard.getGroup().getReplicasCount() == 3);
-            assertThat(all(store(cluster, 5, "events")).keyValues()).hasSize(keys);
-
-            // It returns with replicas that their groups have removed.
-            cluster.start();
-            awaitSettled(cluster, bytes -> bytes.containsKey("n2"));
-            await(
-                    "only the wanted replicas",
-                    () -> IntStream.range(0, 6)
-                            .boxed()
-                            .flatMap(node -> replicas(cluster, node).stream())
-                            .toList(),
-                    folders -> folders.size() == 3 * shards(cluster).size());
-            assertThat(all(store(cluster, 1, "events")).keyValues()).hasSize(keys);
-        }
-    }
-
     @Test
     @Tag("long")
     void a_member_hands_its_only_copies_over_before_it_is_removed() {
@@ -217,35 +104,17 @@ class ShardsTest {
             ClusterCommands commands = new ClusterCommands(cluster);
             commands.done("space create events --sharded --survive none --copies 1 --split-at b --split-at c");
             put(store(cluster, 0, "events"), Bytes.EMPTY, "a", "b", "c");
-            awaitSettled(cluster, bytes -> bytes.size() == 3);
+            await(
+                    List.of("n1", "n2", "n3"),
+                    () -> cluster.node(0).use(Spaces.class).survey().join().getSpaces(1).getShardsList().stream()
+                            .filter(shard -> SpaceHealthText.activity(shard).isEmpty())
+                            .map(shard -> shard.getGroup().getLeader())
+                            .sorted()
+                            .toList());
 
             cluster.remove(2, () -> commands.done("member remove n3"));
 
             assertThat(all(store(cluster, 0, "events")).keyValues()).hasSize(3);
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void an_initial_member_that_loses_its_replicas_during_a_split_gets_them_again() {
-        try (TestCluster cluster = nodes(3).start()) {
-            new ClusterCommands(cluster).done("space create events --sharded");
-            primed(store(cluster, 0, "events"));
-            await(
-                    "the split to be accepted",
-                    () -> cluster.node(0)
-                            .use(Spaces.class)
-                            .split("events", Bytes.utf8("m"))
-                            .join(),
-                    Reply.Done.class::isInstance);
-            cluster.stop(2);
-            Machine.disk().delete(cluster.dataFolder(2).resolve("spaces"));
-            cluster.start();
-            awaitSettled(cluster, _ -> shards(cluster).size() == 2);
-
-            cluster.stop(0);
-
-            assertThat(all(store(cluster, 2, "events")).keyValues()).hasSize(2);
         }
     }
 
@@ -296,26 +165,6 @@ class ShardsTest {
             cluster.heal(1);
 
             assertThat(commands.done("kv get a --space bank")).isEqualTo(commands.done("kv get a --space far"));
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void the_elections_of_many_groups_do_not_block_each_other() {
-        try (TestCluster cluster = nodes(3).start()) {
-            List<String> keys =
-                    IntStream.range(10, 73).mapToObj(Integer::toString).toList();
-
-            new ClusterCommands(cluster)
-                    .done("space create events --sharded --split-at " + String.join(" --split-at ", keys));
-
-            await(
-                    true,
-                    () -> shards(cluster).stream()
-                            .allMatch(shard -> SpaceHealthText.activity(shard).isEmpty()));
-            put(store(cluster, 0, "events"), Bytes.EMPTY, keys.toArray(String[]::new));
-            assertThat(new ClusterCommands(cluster).fails("space create more --sharded"))
-                    .contains("would exceed spaces.replicas-max");
         }
     }
 
