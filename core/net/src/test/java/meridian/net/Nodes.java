@@ -1,5 +1,6 @@
 package meridian.net;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import java.time.Duration;
@@ -9,12 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.NodeId;
-import meridian.base.Ticker;
+import meridian.base.Poll;
 import meridian.net.Service.Lane;
 
 /** Transports on loopback, with helpers to wait for them. */
@@ -23,8 +23,6 @@ final class Nodes implements AutoCloseable {
     static final Service URGENT = new Service(1, "urgent", Lane.URGENT);
     static final Service BULK = new Service(2, "bulk", Lane.BULK);
     static final Duration LONG = Duration.ofSeconds(20);
-
-    private static final long POLL_NANOS = 1_000_000;
 
     private final List<NettyTransport> started = new ArrayList<>();
 
@@ -118,15 +116,9 @@ final class Nodes implements AutoCloseable {
         }
     }
 
+    /** The test kit, which has {@code Await}, depends on this module. */
     static void await(String what, BooleanSupplier condition) {
-        Ticker ticker = Machine.ticker();
-        long start = ticker.nanos();
-        while (!condition.getAsBoolean()) {
-            if (ticker.since(start).compareTo(LONG) > 0) {
-                fail("waited in vain until " + what);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+        assertThat(Poll.until(LONG, condition)).as(what).isTrue();
     }
 
     static LinkStatus link(NettyTransport from, NettyTransport to) {

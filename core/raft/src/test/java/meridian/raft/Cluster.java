@@ -14,13 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.base.Poll;
 import meridian.net.Transport;
 
 /** Some nodes of a group in one process, each with its own folder. */
@@ -275,12 +275,9 @@ final class Cluster implements AutoCloseable {
         }
     }
 
+    /** The test kit, which has {@code Await}, depends on this module. */
     static void await(String what, BooleanSupplier condition) {
-        long deadline = Machine.ticker().nanos() + TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(Machine.ticker().nanos()).as(what).isLessThan(deadline);
-            LockSupport.parkNanos(10_000_000);
-        }
+        assertThat(Poll.until(TIMEOUT, condition)).as(what).isTrue();
     }
 
     void awaitSame() {
