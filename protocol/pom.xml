@@ -51,6 +51,7 @@
         </configuration>
         <executions>
           <execution>
+            <?m2e execute onConfiguration?>
             <id>messages</id>
             <goals>
               <goal>generate</goal>

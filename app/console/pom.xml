@@ -70,6 +70,7 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>pages</id>
             <phase>generate-resources</phase>
             <goals>

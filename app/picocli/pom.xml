@@ -22,6 +22,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e execute onConfiguration?>
             <id>sources</id>
             <phase>generate-sources</phase>
             <goals>
