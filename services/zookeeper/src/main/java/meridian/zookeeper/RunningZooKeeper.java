@@ -42,6 +42,10 @@ final class RunningZooKeeper implements RunningComponent {
     private static final Duration STARTING_INTERVAL = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration START_TIMEOUT = Duration.ofSeconds(20);
+
+    /** At the first use, all servers start their JVMs and then elect a leader. */
+    private static final Duration FIRST_USE_TIMEOUT = Duration.ofSeconds(60);
+
     private static final double USAGE_WARNING = 0.9;
 
     private final ZooKeeperConfig config;
@@ -123,9 +127,10 @@ final class RunningZooKeeper implements RunningComponent {
 
     /** Starts ZooKeeper if it is not in use yet. */
     ServerProcess awaitServing() throws InterruptedException {
+        Duration timeout = process.isEmpty() ? FIRST_USE_TIMEOUT : START_TIMEOUT;
         start();
         try {
-            return serving.get(START_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            return serving.get(timeout.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException _) {
             throw new Refusal("ZooKeeper does not serve on " + self + ": see meridian status.");
         }
