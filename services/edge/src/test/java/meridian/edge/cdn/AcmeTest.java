@@ -12,6 +12,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -124,7 +125,7 @@ class AcmeTest extends WithCachingGateway {
 
     @Test
     void one_node_orders_and_all_get_the_certificate() {
-        try (GatewayNodes nodes = new GatewayNodes("eu", "us", "ap")) {
+        try (GatewayNodes nodes = new GatewayNodes(List.of(folder), "eu", "us", "ap")) {
             nodes.configure("", "");
             // A load balancer in front of the nodes.
             startWith(ConfigFile.read(
@@ -149,7 +150,7 @@ class AcmeTest extends WithCachingGateway {
 
     @Test
     void a_failed_order_shows_in_the_status() {
-        try (GatewayNodes nodes = new GatewayNodes("eu")) {
+        try (GatewayNodes nodes = new GatewayNodes(List.of(folder), "eu")) {
             nodes.configure(SECURE, acme());
             nodes.commands.until("doctor", "The gateway has no certificate yet(?s).*The last attempt failed");
         }

@@ -3,7 +3,9 @@ package meridian.edge.cdn;
 import static meridian.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import meridian.command.HttpJson;
 import meridian.command.Json;
@@ -20,10 +22,15 @@ final class GatewayNodes implements AutoCloseable {
 
     /** @param regions one for each node */
     GatewayNodes(String... regions) {
+        this(List.of(), regions);
+    }
+
+    /** @param folders those whose files a configuration may name */
+    GatewayNodes(List<Path> folders, String... regions) {
         this(TestCluster.inRegions(regions)
                 .with(ClusterCommands.REQUIRED)
                 .with(new GatewayComponent())
-                .settings("edge: {key: edge}")
+                .settings("edge: {key: edge" + (folders.isEmpty() ? "" : ", folders: " + folders) + "}")
                 .start());
     }
 
