@@ -90,6 +90,8 @@ final class SimulatedNames {
             }
             case Move(Path from, Path to) -> {
                 if (names.containsKey(from) && hasParent(names, to)) {
+                    // A rename replaces only an empty folder, so the deletion of its files cannot be lost.
+                    names.keySet().removeIf(path -> path.startsWith(to));
                     move(names, from, to);
                 }
             }
