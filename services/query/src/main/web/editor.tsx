@@ -5,15 +5,19 @@ import { quote, sourcesOf, type Word, wordAtEnd } from "./completion";
 import type { ResultColumn } from "./types";
 
 const SUGGESTIONS_MAX = 7;
-const DESCRIBE_TIMEOUT = 10_000;
+/** It includes the start of the query worker. */
+const DESCRIBE_TIMEOUT = 45_000;
 
-/** Finding a source's columns can mean reading it, so it is done once. */
+/** Finding a source's columns can mean reading it, so it is repeated only after a failure. */
 const described = new Map<string, Promise<ResultColumn[]>>();
 
 function columnsOf(url: string): Promise<ResultColumn[]> {
-  const columns = described.get(url) ?? run(`FROM ${quote(url)}`, 0, AbortSignal.timeout(DESCRIBE_TIMEOUT)).then((table) => table.columns, () => []);
+  const columns = described.get(url) ?? run(`FROM ${quote(url)}`, 0, AbortSignal.timeout(DESCRIBE_TIMEOUT)).then((table) => table.columns);
   described.set(url, columns);
-  return columns;
+  return columns.catch(() => {
+    described.delete(url);
+    return [];
+  });
 }
 
 function useSuggestions(sql: string, word: Word | undefined): ResultColumn[] {
