@@ -23,6 +23,9 @@ abstract class AdminCommand implements Callable<Integer> {
     private static final int POLLS_MAX = 60;
     private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
 
+    /** Creating a topic is often the first use of Kafka, which starts the brokers. */
+    private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(3);
+
     @Mixin
     final KafkaOptions connection;
 
@@ -76,6 +79,7 @@ abstract class AdminCommand implements Callable<Integer> {
 
     /** At the first use of Kafka one broker responds while others are still starting. */
     private CreateTopicsResult create(Admin admin, List<NewTopic> topics, CreateTopicsOptions options) {
+        options.timeoutMs((int) CREATE_TIMEOUT.toMillis());
         for (int polls = 0; true; polls++) {
             try {
                 CreateTopicsResult result = admin.createTopics(topics, options);

@@ -16,6 +16,7 @@ import meridian.command.Remote;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -97,6 +98,9 @@ final class KafkaOptions {
             return Objects.requireNonNull(response, "asked for").get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
+            if (cause instanceof TimeoutException) {
+                throw new Failure("Kafka did not respond in time: see meridian status.", cause);
+            }
             throw new Failure(
                     cause instanceof KafkaException ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
                     cause);
