@@ -4,7 +4,8 @@ cd "$(dirname "$0")/.."
 
 chosen=("$@")
 for name in "${chosen[@]}"; do
-  grep -qE "^run( .+)? $name( |$)" ".ci/${0##*/}" || { echo "$0 has no stage '$name'." >&2; exit 2; }
+  [ -f ".ci/stages/$name" ] && grep -qE "^run( .+)? $name( |$)" ".ci/${0##*/}" ||
+    { echo "$0 has no stage '$name'." >&2; exit 2; }
 done
 . .ci/stage.sh
 

@@ -35,5 +35,6 @@ END {
   if (guilties) print "\nFAILED"
   for (i = 1; i <= guilties; i++) print "  " guilty[i]
   printf "\n%d passed, %d failed, %d skipped\n", passed, failed, skipped
-  exit failed > 0
+  if (!passed && !failed) print "No test ran."
+  exit failed > 0 || !passed
 }

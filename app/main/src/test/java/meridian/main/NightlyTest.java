@@ -60,7 +60,7 @@ class NightlyTest {
                 cat >.ci/nightly-results <<END
                 STAGE RESULT COMMIT SECONDS LAST-PASS
                 recent ok 1234 1 2020-02-01T00:00:00Z
-                old ok 1234 900 2020-01-01T00:00:00Z
+                old ok 1234 1900 2020-01-01T00:00:00Z
                 new - - 0 -
                 END
                 echo target >.gitignore
@@ -78,7 +78,8 @@ class NightlyTest {
 
     @Test
     void a_stage_that_would_end_too_late_is_skipped() throws IOException {
-        assertThat(succeeds(".ci/nightly --minutes 10").stages()).containsExactly("new", "recent");
+        assertThat(succeeds(".ci/nightly --minutes 30").stages()).containsExactly("new", "recent");
+        assertThat(fails(".ci/nightly --minutes 30 old").output).contains("No stage fits");
     }
 
     @Test
@@ -102,6 +103,38 @@ class NightlyTest {
     void a_pass_with_uncommitted_changes_does_not_count() throws IOException {
         succeeds("echo >store/src/main/code; .ci/nightly; git checkout store");
         assertThat(fails(".ci/nightly --status").output).contains("3 of 3 stages");
+    }
+
+    @Test
+    void a_pass_does_not_count_if_the_code_changed_during_the_stage() throws IOException {
+        succeeds("echo '; echo >store/src/main/code' >>.ci/stages/new; git commit -qam edits; .ci/nightly new");
+
+        assertThat(fails("git checkout store; .ci/nightly --status").output).contains("3 of 3 stages");
+    }
+
+    @Test
+    void a_stage_in_a_last_line_without_a_newline_needs_a_pass_too() throws IOException {
+        succeeds(".ci/nightly; printf 'added - - 0 -' >>.ci/nightly-results");
+
+        assertThat(fails(".ci/nightly --status").output).contains("1 of 4 stages");
+    }
+
+    @Test
+    void a_signal_stops_the_stage_and_records_nothing() throws IOException {
+        succeeds("""
+                echo '; echo $$ >target/pid; exec sleep 60' >>.ci/stages/new
+                .ci/nightly >/dev/null 2>&1 &
+                timeout 60 sh -c 'until [ -s target/pid ]; do sleep 0.1; done'
+                kill $!
+                if wait $! || kill "$(<target/pid)"; then exit 1; fi
+                git diff --exit-code .ci/nightly-results
+                """);
+    }
+
+    @Test
+    void a_run_without_any_test_fails() throws IOException {
+        assertThat(fails("awk -f \"$PROJECT\"/testing/test-summary.awk /dev/null").output)
+                .contains("No test ran");
     }
 
     @Test

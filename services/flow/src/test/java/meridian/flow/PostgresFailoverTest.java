@@ -64,7 +64,8 @@ class PostgresFailoverTest {
                 .mapToInt(Installation::major)
                 .filter(version)
                 .findFirst();
-        Assumptions.assumeTrue(major.isPresent(), "this version of PostgreSQL is not installed");
+        Assumptions.assumeTrue(
+                major.isPresent() || System.getenv("CI") != null, "this version of PostgreSQL is not installed");
         flow.commands.done("sql create " + name + " --major " + major.orElseThrow());
         flow.commands.done("flow connection set " + name + " postgres://meridian@127.0.0.1:" + port(0) + "/" + name);
         flow.topics(name);
