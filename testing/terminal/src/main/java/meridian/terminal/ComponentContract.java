@@ -207,7 +207,8 @@ public abstract class ComponentContract {
         try (ServerSocket _ = new ServerSocket(port(2), 1, InetAddress.getLoopbackAddress())) {
             cluster().start();
             await(ComponentStatus.State.FAILED, () -> status(2).state());
-            assertThat(commands().fails("doctor")).contains("has failed on n3");
+            commands().until("doctor", "has failed on n3");
+            commands().fails("doctor");
         }
         awaitReplication();
         assertNothingIsLost(2);

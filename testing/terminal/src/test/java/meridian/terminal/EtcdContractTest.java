@@ -94,7 +94,8 @@ class EtcdContractTest extends ComponentContract {
     protected void a_missing_replica_shows_as_degraded() {
         cluster().stop(2);
         try {
-            assertThat(commands().fails("doctor")).contains("n3");
+            commands().until("doctor", "n3");
+            commands().fails("doctor");
         } finally {
             cluster().start();
         }

@@ -181,7 +181,8 @@ class GatewayContractTest extends ComponentContract {
             commands().until("doctor", "runs an old configuration");
             cluster().restart(2);
             await(ComponentStatus.State.FAILED, () -> status(2).state());
-            assertThat(commands().fails("doctor")).contains("has failed on n3");
+            commands().until("doctor", "has failed on n3");
+            commands().fails("doctor");
         }
         await(port, () -> new GatewayNodes(cluster()).port(2, "taken"));
         configure("");

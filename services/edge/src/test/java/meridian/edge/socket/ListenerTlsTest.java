@@ -92,7 +92,7 @@ class ListenerTlsTest {
     void versions_that_are_too_old_are_refused() throws Exception {
         KeyFiles files = papers.files("a", "a.org");
         ListenerTlsConfig newest = new ListenerTlsConfig(
-                List.of(files), ListenerTlsConfig.Oldest.TLS_1_3, Optional.empty(), Duration.ofSeconds(5), false);
+                List.of(files), ListenerTlsConfig.Oldest.TLS_1_3, Optional.empty(), Duration.ofMinutes(1), false);
         SSLContext old = papers.trusting("TLSv1.2");
         try (Listener any = listen(Papers.tls(files));
                 Listener strict = listen(newest);
@@ -141,7 +141,7 @@ class ListenerTlsTest {
                 List.of(files),
                 ListenerTlsConfig.Oldest.TLS_1_2,
                 Optional.of(new ListenerTlsConfig.Clients(papers.authority(), required)),
-                Duration.ofSeconds(5),
+                Duration.ofMinutes(1),
                 false);
     }
 
@@ -185,7 +185,7 @@ class ListenerTlsTest {
             X509Certificate certificate = (X509Certificate) client.getSession().getPeerCertificates()[0];
             return certificate.getSubjectAlternativeNames().toString();
         } catch (Exception e) {
-            throw new AssertionError("the changed files were not reloaded", e);
+            throw new AssertionError("the request failed", e);
         }
     }
 

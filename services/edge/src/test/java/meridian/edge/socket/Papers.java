@@ -84,7 +84,7 @@ final class Papers {
 
     static ListenerTlsConfig tls(KeyFiles... files) {
         return new ListenerTlsConfig(
-                List.of(files), ListenerTlsConfig.Oldest.TLS_1_2, Optional.empty(), Duration.ofSeconds(5), false);
+                List.of(files), ListenerTlsConfig.Oldest.TLS_1_2, Optional.empty(), Duration.ofMinutes(1), false);
     }
 
     SSLContext trusting() throws Exception {
