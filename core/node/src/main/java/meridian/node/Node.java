@@ -54,6 +54,7 @@ import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
 import meridian.raft.log.DamagedLog;
 import meridian.server.AdminHandler;
+import meridian.server.CarrierGuard;
 import meridian.server.EventLoops;
 import meridian.server.HttpServer;
 import meridian.server.Metrics;
@@ -165,6 +166,7 @@ public final class Node implements AutoCloseable {
                                 .peer()
                                 .host()));
 
+        CarrierGuard.start();
         Watchdog watchdog = keep(new Watchdog(WATCHDOG_INTERVAL));
         loops.all().forEach(loop -> watchdog.watch("network", "loop", loop));
         context.offer(Watchdog.class, watchdog);

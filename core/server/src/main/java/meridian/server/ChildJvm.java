@@ -57,6 +57,7 @@ public final class ChildJvm {
 
     /** For the child's main method. Other output goes to standard error from then on. */
     public static PipeRpc connectToNode() {
+        CarrierGuard.start();
         PipeRpc node = new PipeRpc(System.out);
         System.setOut(System.err);
         return node;

@@ -21,6 +21,7 @@ import meridian.edge.socket.Loops;
 import meridian.edge.socket.QuicListener;
 import meridian.edge.socket.TcpRelay;
 import meridian.edge.socket.UdpRelay;
+import meridian.server.CarrierGuard;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,7 @@ public final class Gateway implements AutoCloseable {
 
     /** @throws IllegalArgumentException if a configured resource, such as a port, is unavailable */
     public static Gateway start(GatewayConfig config, GatewayContext context) {
+        CarrierGuard.start();
         Gateway gateway = new Gateway(config, context);
         try {
             gateway.open();
