@@ -42,7 +42,7 @@ final class HostChooser {
         Optional<NodeId> next = usable.stream()
                 .filter(member -> member.isAlive() && free.containsKey(member.node()))
                 .filter(member -> !needsWorker || freeOn(member) > 0)
-                .max(Comparator.comparing(atHome::test).thenComparing(this::freeOn))
+                .max(Comparator.comparing(atHome::test).thenComparingInt(this::freeOn))
                 .filter(best -> current.isEmpty() || (needsWorker && !atHome.test(current.get()) && atHome.test(best)))
                 .map(ClusterMember::node);
         next.ifPresent(this::occupy);
