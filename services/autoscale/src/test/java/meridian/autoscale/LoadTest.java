@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
@@ -39,9 +41,12 @@ class LoadTest {
             perSecond = initial;
             ended = CompletableFuture.runAsync(
                     () -> {
+                        // Pauses end at fixed times, so that a busy machine does not lower the rate.
+                        long next = Machine.ticker().nanos();
                         for (int rate = perSecond; rate > 0; rate = perSecond) {
                             send.run();
-                            ScaleCluster.pause(1000 / rate);
+                            next += TimeUnit.SECONDS.toNanos(1) / rate;
+                            LockSupport.parkNanos(next - Machine.ticker().nanos());
                         }
                     },
                     Thread::startVirtualThread);
