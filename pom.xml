@@ -72,6 +72,8 @@
     <!-- Published modules set this to false, and `./meridian package` creates their Maven artifacts. -->
     <internal>true</internal>
     <sbom.skip>true</sbom.skip>
+    <!-- testing/simulation uses the test classes of other modules, which m2e would hide from it. -->
+    <m2e.disableTestClasspathFlag>true</m2e.disableTestClasspathFlag>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <ratis.version>3.3.0</ratis.version>

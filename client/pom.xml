@@ -118,5 +118,17 @@
         </dependency>
       </dependencies>
     </profile>
+    <!-- Eclipse's compiler has one Java release for a module and its tests. -->
+    <profile>
+      <id>m2e</id>
+      <activation>
+        <property>
+          <name>m2e.version</name>
+        </property>
+      </activation>
+      <properties>
+        <maven.compiler.release>25</maven.compiler.release>
+      </properties>
+    </profile>
   </profiles>
 </project>

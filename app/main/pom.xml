@@ -110,6 +110,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <id>class-path</id>
             <phase>package</phase>
             <goals>

@@ -116,7 +116,8 @@ final class Broker implements AutoCloseable {
                     return openShared(address, backlog, bufferBytes);
                 });
         this.broker = new BrokerServer(shared);
-        this.controller = config.processRoles().contains(ProcessRole.ControllerRole)
+        // Eclipse's compiler finds contains() of a Scala set ambiguous.
+        this.controller = CollectionConverters.asJava(config.processRoles()).contains(ProcessRole.ControllerRole)
                 ? Optional.of(new ControllerServer(shared, KafkaRaftServer.configSchema(), folder._2()))
                 : Optional.empty();
     }

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.base;
-
-import org.jspecify.annotations.NullMarked;

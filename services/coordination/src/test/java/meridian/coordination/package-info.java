@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.coordination;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.time;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.time.ptp;
-
-import org.jspecify.annotations.NullMarked;

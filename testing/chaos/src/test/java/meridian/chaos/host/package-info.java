@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.chaos.host;
-
-import org.jspecify.annotations.NullMarked;

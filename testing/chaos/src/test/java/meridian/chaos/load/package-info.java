@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.chaos.load;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.chaos;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.chaos.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.simulation;
-
-import org.jspecify.annotations.NullMarked;

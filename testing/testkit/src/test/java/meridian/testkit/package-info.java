@@ -1,4 +1,0 @@
-@NullMarked
-package meridian.testkit;
-
-import org.jspecify.annotations.NullMarked;
