@@ -51,7 +51,7 @@ record TestSpaces(TestCluster cluster, int node) {
 
     static boolean isSettledIn(SpaceStatus group, String region) {
         return group.getHome().equals(region)
-                && group.getWantedVotersCount() > 0
+                && (group.hasPaxos() || group.getWantedVotersCount() > 0)
                 && SpaceHealthText.move(group).isEmpty()
                 && group.getReplicasList().stream().allMatch(ReplicaStatus::getReady)
                 && (group.hasPaxos()
