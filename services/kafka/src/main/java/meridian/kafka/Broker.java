@@ -68,6 +68,7 @@ final class Broker implements AutoCloseable {
             "BrokerTopicMetrics.BytesInPerSec",
             "BrokerTopicMetrics.BytesOutPerSec");
 
+    private final RetriedBatches retries = new RetriedBatches();
     private final BrokerServer broker;
     private final Optional<ControllerServer> controller;
 
@@ -105,7 +106,7 @@ final class Broker implements AutoCloseable {
                 QuorumConfig.parseBootstrapServers(config.quorumConfig().bootstrapServers()),
                 new StandardFaultHandlerFactory(),
                 (listener, address, backlog, bufferBytes) -> {
-                    links.ifPresent(each -> shape(listener, each));
+                    intercept(listener, links);
                     if (!listener.equals(BrokerSettings.CLIENTS) && !listener.equals(BrokerSettings.LOGINS)) {
                         return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
                     }
@@ -156,11 +157,11 @@ final class Broker implements AutoCloseable {
         }
     }
 
-    private void shape(String listener, SimulatedLinks links) {
+    private void intercept(String listener, Optional<SimulatedLinks> links) {
         SocketServer server = listener.equals(BrokerSettings.CONTROLLERS)
                 ? controller.orElseThrow().socketServer()
                 : broker.socketServer();
-        links.install(server.dataPlaneRequestChannel());
+        RequestQueue.install(server.dataPlaneRequestChannel(), links, request -> retries.prepare(request, broker));
     }
 
     /** Formats an empty folder for this broker; leaves any other unchanged. */

@@ -47,13 +47,18 @@ final class LocalTopics implements Topics, AutoCloseable {
     private static final Map<String, Object> ADMIN =
             Map.of("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000);
     private static final Map<String, Object> PRODUCER = Map.of(
-            "buffer.memory", 8 << 20,
-            "max.request.size", 2 << 20,
-            "max.block.ms", 5_000,
-            "request.timeout.ms", 5_000,
-            "delivery.timeout.ms", 15_000,
-            "batch.size", 256 << 10,
-            "max.in.flight.requests.per.connection", 1);
+            "buffer.memory",
+            8 << 20,
+            "max.request.size",
+            2 << 20,
+            "max.block.ms",
+            5_000,
+            "request.timeout.ms",
+            5_000,
+            "delivery.timeout.ms",
+            15_000,
+            "batch.size",
+            256 << 10);
 
     private final PortConfig firstPort;
     private final Runnable onUse;

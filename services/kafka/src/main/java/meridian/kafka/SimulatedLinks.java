@@ -1,13 +1,11 @@
 package meridian.kafka;
 
-import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -16,12 +14,10 @@ import java.util.regex.Pattern;
 import kafka.network.RequestChannel;
 import meridian.net.LinkStatus;
 import meridian.server.Tasks;
-import org.apache.kafka.network.BaseRequest;
 import org.apache.kafka.network.Request;
 
 /**
- * Applies {@code region cut} and simulated round trips to the requests of other brokers. It replaces a private field of Kafka's
- * request channel, and is installed only with {@code links.shaping-allowed}.
+ * Applies {@code region cut} and simulated round trips to the requests of other brokers. It is used only with {@code links.shaping-allowed}.
  */
 final class SimulatedLinks {
     /** The client ids of Kafka's brokers and of our own clients have the broker's id as their first number. */
@@ -60,19 +56,6 @@ final class SimulatedLinks {
         }
     }
 
-    /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */
-    void install(RequestChannel channel) {
-        try {
-            Field queue = RequestChannel.class.getDeclaredField("requestQueue");
-            queue.setAccessible(true);
-            if (!(queue.get(channel) instanceof ShapedQueue)) {
-                queue.set(channel, new ShapedQueue(channel));
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("This version of Kafka is not supported", e);
-        }
-    }
-
     /** Zero for a request of a client. */
     private static int sender(Request request) {
         String listener = request.context().listenerName.value();
@@ -82,37 +65,22 @@ final class SimulatedLinks {
                 : 0;
     }
 
-    /** Kafka reads a connection's next request after the response, so delays keep the order and are bounded in number. */
-    @SuppressWarnings("serial") // It is never serialized.
-    private final class ShapedQueue extends ArrayBlockingQueue<BaseRequest> {
-        private final RequestChannel channel;
-
-        ShapedQueue(RequestChannel channel) {
-            super(channel.queueSize());
-            this.channel = channel;
+    /**
+     * Drops or delays the request, and returns whether it has. Kafka reads a connection's next request after the response, so delays keep
+     * the order and are bounded in number.
+     */
+    boolean intercept(Request request, RequestChannel channel, Runnable deliver) {
+        int sender = sender(request);
+        if (shapes.cut.contains(sender)) {
+            channel.closeConnection(request, Map.of());
+            request.releaseBuffer();
+            return true;
         }
-
-        @Override
-        public void put(BaseRequest next) throws InterruptedException {
-            int sender = next instanceof Request request ? sender(request) : 0;
-            long delay = shapes.roundTripNanos.getOrDefault(sender, 0L);
-            if (next instanceof Request request && shapes.cut.contains(sender)) {
-                channel.closeConnection(request, Map.of());
-                request.releaseBuffer();
-            } else if (delay > 0) {
-                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Tasks.VIRTUAL)
-                        .execute(() -> deliver(next));
-            } else {
-                super.put(next);
-            }
+        long delay = shapes.roundTripNanos.getOrDefault(sender, 0L);
+        if (delay > 0) {
+            CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Tasks.VIRTUAL)
+                    .execute(deliver);
         }
-
-        private void deliver(BaseRequest request) {
-            try {
-                super.put(request);
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        return delay > 0;
     }
 }

@@ -57,8 +57,6 @@ final class ProduceCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Map<String, Object> settings = connection.settings();
         settings.put("linger.ms", "5");
-        // A restarted broker deduplicates only the last batch.
-        settings.put("max.in.flight.requests.per.connection", "1");
         AtomicReference<@Nullable Exception> error = new AtomicReference<>();
         try (KafkaProducer<String, String> producer =
                         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());

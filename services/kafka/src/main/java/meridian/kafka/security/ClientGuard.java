@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.access.Caller;
+import meridian.kafka.KafkaFields;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.network.Authenticator;
 import org.apache.kafka.common.network.ChannelBuilder;
@@ -39,9 +40,9 @@ public final class ClientGuard {
     /** What an incomplete request must grow by between two checks, while request memory is scarce. */
     private static final int PROGRESS_BYTES_MIN = 256 << 10;
 
-    private static final Field CHANNEL_BUILDER = field(Selector.class, "channelBuilder");
-    private static final Field TRANSPORT = field(KafkaChannel.class, "transportLayer");
-    private static final Field AUTHENTICATORS = field(KafkaChannel.class, "authenticatorCreator");
+    private static final Field CHANNEL_BUILDER = KafkaFields.find(Selector.class, "channelBuilder");
+    private static final Field TRANSPORT = KafkaFields.find(KafkaChannel.class, "transportLayer");
+    private static final Field AUTHENTICATORS = KafkaFields.find(KafkaChannel.class, "authenticatorCreator");
 
     /** The connection whose SASL exchange the network thread is in. */
     private static final ScopedValue<Connection> AUTHENTICATING = ScopedValue.newInstance();
@@ -54,32 +55,9 @@ public final class ClientGuard {
         this.context = context;
     }
 
-    private static Field field(Class<?> type, String name) {
-        try {
-            Field field = type.getDeclaredField(name);
-            field.setAccessible(true);
-            return field;
-        } catch (NoSuchFieldException e) {
-            throw new LinkageError("This version of Kafka is not supported", e);
-        }
-    }
-
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The fields' types are known.
-    private static <T> T read(Field field, Object owner) {
-        try {
-            return (T) field.get(owner);
-        } catch (IllegalAccessException e) {
-            throw new LinkageError("This version of Kafka is not supported", e);
-        }
-    }
-
     /** To be called before the selector's thread starts. */
     public void install(Selector selector) {
-        try {
-            CHANNEL_BUILDER.set(selector, new Builder(read(CHANNEL_BUILDER, selector)));
-        } catch (IllegalAccessException e) {
-            throw new LinkageError("This version of Kafka is not supported", e);
-        }
+        KafkaFields.write(CHANNEL_BUILDER, selector, new Builder(KafkaFields.read(CHANNEL_BUILDER, selector)));
     }
 
     /** Checks the password or token of the connection that this thread is authenticating. */
@@ -162,8 +140,8 @@ public final class ClientGuard {
         Connection(KafkaChannel built, SocketChannel socket, int receiveBytesMax, MemoryPool pool) {
             this.socket = socket;
             this.pool = pool;
-            TransportLayer transport = read(TRANSPORT, built);
-            Supplier<Authenticator> authenticators = read(AUTHENTICATORS, built);
+            TransportLayer transport = KafkaFields.read(TRANSPORT, built);
+            Supplier<Authenticator> authenticators = KafkaFields.read(AUTHENTICATORS, built);
             this.channel =
                     new KafkaChannel(
                             built.id(),

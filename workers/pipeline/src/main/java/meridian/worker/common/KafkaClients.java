@@ -15,16 +15,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Creates the worker's own Kafka clients. */
 public record KafkaClients(Map<String, String> settings) {
-    /** With several requests in flight, a restarted broker may accept a retried one twice. Large batches make up for it. */
-    public static final Map<String, String> PRODUCER = Map.of(
-            "max.in.flight.requests.per.connection",
-            "1",
-            "batch.size",
-            "524288",
-            "max.request.size",
-            "8388608",
-            "buffer.memory",
-            "16777216");
+    public static final Map<String, String> PRODUCER =
+            Map.of("batch.size", "524288", "max.request.size", "8388608", "buffer.memory", "16777216");
 
     public static final Duration POLL_TIMEOUT = Duration.ofMillis(200);
 

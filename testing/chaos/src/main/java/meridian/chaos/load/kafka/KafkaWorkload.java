@@ -5,13 +5,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -59,10 +57,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * topics must hold the sent messages exactly once and in order.
  */
 public final class KafkaWorkload implements Workload {
-    /** It has five requests in flight, and can write duplicates after brokers restart: see the Kafka guide. */
-    static final String DEFAULT_PRODUCER = "default";
-
-    private static final List<String> PRODUCERS = List.of("p0", "p1", DEFAULT_PRODUCER);
+    private static final List<String> PRODUCERS = List.of("p0", "p1", "p2");
     private static final int PARTITIONS = 3;
     private static final int SENT_MIN = 1000;
     private static final Duration BETWEEN = Duration.ofMillis(2);
@@ -212,9 +207,6 @@ public final class KafkaWorkload implements Workload {
         if (batchTime().isPositive()) {
             settings.put("linger.ms", Long.toString(batchTime().toMillis()));
         }
-        if (!name.equals(DEFAULT_PRODUCER)) {
-            settings.put("max.in.flight.requests.per.connection", "1");
-        }
         try (KafkaProducer<String, String> producer =
                 new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             for (long i = 0; !over.await(stage.thinkTime(BETWEEN).toNanos(), TimeUnit.NANOSECONDS); i++) {
@@ -319,49 +311,19 @@ public final class KafkaWorkload implements Workload {
     static List<Finding> check(Collection<Sent> sent, List<Read> there, List<Read> passedOn) {
         long acknowledged =
                 sent.stream().filter(each -> each.offset().isPresent()).count();
-        List<Read> distinct = withoutKnownDuplicates(there);
-        List<Sent> toPassOn = distinct.stream()
+        List<Sent> toPassOn = there.stream()
                 .map(each -> new Sent(each.producer(), each.number(), each.partition(), OptionalLong.empty()))
                 .toList();
         return List.of(
                 Finding.of("acknowledged messages are present, once and in order", () -> {
                     Finding.require(acknowledged >= SENT_MIN, "only %d messages were sent", acknowledged);
-                    content(LogChecker.problems(atFirstWrite(sent, there), distinct));
+                    content(LogChecker.problems(sent, there));
                 }),
                 Finding.of("each message was forwarded once and in order", () -> {
-                    content(LogChecker.problems(toPassOn, withoutKnownDuplicates(passedOn)));
+                    content(LogChecker.problems(toPassOn, passedOn));
                     Finding.require(
                             passedOn.size() == there.size(), "%d of %d were forwarded", passedOn.size(), there.size());
-                }),
-                new Finding("known duplicates of the default producer: " + (there.size() - distinct.size()), ""));
-    }
-
-    /** @param read in the order of each partition */
-    private static List<Read> withoutKnownDuplicates(List<Read> read) {
-        Set<Long> numbers = new HashSet<>();
-        return read.stream()
-                .filter(each -> !each.producer().equals(DEFAULT_PRODUCER) || numbers.add(each.number()))
-                .toList();
-    }
-
-    /** The acknowledgement of a known duplicate has the offset of the second write. */
-    private static List<Sent> atFirstWrite(Collection<Sent> sent, List<Read> read) {
-        Map<Long, List<Long>> offsets = read.stream()
-                .filter(each -> each.producer().equals(DEFAULT_PRODUCER))
-                .collect(Collectors.groupingBy(Read::number, Collectors.mapping(Read::offset, Collectors.toList())));
-        return sent.stream()
-                .map(each -> {
-                    List<Long> written = offsets.getOrDefault(each.number(), List.of());
-                    return each.producer().equals(DEFAULT_PRODUCER)
-                                    && written.contains(each.offset().orElse(-1))
-                            ? new Sent(
-                                    each.producer(),
-                                    each.number(),
-                                    each.partition(),
-                                    OptionalLong.of(written.getFirst()))
-                            : each;
-                })
-                .toList();
+                }));
     }
 
     private static void content(List<String> problems) {

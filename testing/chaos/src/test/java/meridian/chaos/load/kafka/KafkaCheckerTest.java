@@ -50,17 +50,9 @@ class KafkaCheckerTest {
     }
 
     @Test
-    void duplicates_are_counted_only_for_the_default_producer() {
-        String name = KafkaWorkload.DEFAULT_PRODUCER;
-        List<Sent> all = new ArrayList<>(sent);
-        all.add(new Sent(name, 0, 0, OptionalLong.of(COUNT + 1)));
-        topic.addAll(List.of(new Read(0, COUNT, name, 0), new Read(0, COUNT + 1, name, 0)));
-        assertThat(KafkaWorkload.check(all, topic, topic))
-                .allMatch(Finding::isGood)
-                .anyMatch(finding -> finding.checker().endsWith("default producer: 1"));
-
-        topic.add(new Read(0, COUNT + 2, "p", COUNT - 1));
-        assertThat(KafkaWorkload.check(all, topic, topic).getFirst().problem()).contains("twice");
+    void a_message_that_was_written_twice_fails() {
+        topic.add(new Read(0, COUNT, "p", COUNT - 1));
+        assertThat(KafkaWorkload.check(sent, topic, topic).getFirst().problem()).contains("twice");
     }
 
     @Test

@@ -1,0 +1,72 @@
+package meridian.kafka;
+
+import java.lang.reflect.Field;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import kafka.network.RequestChannel;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.network.BaseRequest;
+import org.apache.kafka.network.Request;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replaces the queue between Kafka's network threads and its request handlers, to see each request before it is handled. */
+@SuppressWarnings("serial") // It is never serialized.
+final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(RequestQueue.class);
+    private static final Field QUEUE = KafkaFields.find(RequestChannel.class, "requestQueue");
+
+    private final RequestChannel channel;
+    private final Optional<SimulatedLinks> links;
+    private final Consumer<ProduceRequest> beforeProduce;
+
+    private RequestQueue(
+            RequestChannel channel, Optional<SimulatedLinks> links, Consumer<ProduceRequest> beforeProduce) {
+        super(channel.queueSize());
+        this.channel = channel;
+        this.links = links;
+        this.beforeProduce = beforeProduce;
+    }
+
+    /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */
+    static synchronized void install(
+            RequestChannel channel, Optional<SimulatedLinks> links, Consumer<ProduceRequest> beforeProduce) {
+        if (!(KafkaFields.read(QUEUE, channel) instanceof RequestQueue)) {
+            KafkaFields.write(QUEUE, channel, new RequestQueue(channel, links, beforeProduce));
+        }
+    }
+
+    @Override
+    public void put(BaseRequest next) throws InterruptedException {
+        if (!(links.isPresent()
+                && next instanceof Request request
+                && links.get().intercept(request, channel, () -> deliver(request)))) {
+            super.put(next);
+        }
+    }
+
+    private void deliver(BaseRequest request) {
+        try {
+            super.put(request);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public @Nullable BaseRequest poll(long timeout, TimeUnit unit) throws InterruptedException {
+        BaseRequest next = super.poll(timeout, unit);
+        if (next instanceof Request request && request.body() instanceof ProduceRequest produce) {
+            try {
+                beforeProduce.accept(produce);
+            } catch (RuntimeException e) {
+                // An exception here would end the handler's thread.
+                LOG.warn("Failed to inspect a produce request", e);
+            }
+        }
+        return next;
+    }
+}
