@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import meridian.access.AccessKey;
 import meridian.base.Bytes;
 import meridian.terminal.ClusterCommands;
+import meridian.terminal.Terminal;
 import meridian.testcluster.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -98,6 +99,17 @@ class KafkaAccessControlTest {
                     .isInstanceOf(ExecutionException.class)
                     .hasCauseInstanceOf(TopicAuthorizationException.class);
         }
+    }
+
+    @Test
+    void a_command_logs_in_with_a_token_alone() {
+        Terminal terminal = new Terminal(cluster.components());
+        terminal.set("MERIDIAN_TOKEN", commands.done("token create --user root").strip());
+        assertThat(terminal.execute(cluster.home(), "kafka", "topic", "list")).isZero();
+        assertThat(terminal.out()).contains("orders");
+
+        terminal.set("MERIDIAN_TOKEN", "wrong");
+        assertThat(terminal.execute(cluster.home(), "kafka", "topic", "list")).isNotZero();
     }
 
     @Test

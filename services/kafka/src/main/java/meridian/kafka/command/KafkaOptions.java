@@ -13,6 +13,7 @@ import meridian.base.Disk;
 import meridian.command.Failure;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.kafka.security.PasswordCheck;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -47,7 +48,7 @@ final class KafkaOptions {
     /** Kafka client settings. */
     Map<String, Object> settings() {
         Map<String, Object> settings = new HashMap<>();
-        Optional<String> user = remote.user();
+        Optional<String> user = remote.user().or(() -> passwords.token().map(_ -> PasswordCheck.TOKEN_USER));
         Optional<Remote.ClientTls> tls = remote.tls();
         settings.put("bootstrap.servers", servers == null ? servers(user.isPresent()) : servers);
         settings.put("client.id", "meridian");

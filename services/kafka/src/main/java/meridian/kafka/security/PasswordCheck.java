@@ -12,6 +12,9 @@ import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 
 /** Checks a SASL PLAIN login, whose password may also be a token. */
 public final class PasswordCheck implements AuthenticateCallbackHandler {
+    /** The name for a login with a token of any user. SASL does not allow an empty one. */
+    public static final String TOKEN_USER = "$token";
+
     @Override
     public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
         // It has no settings.
@@ -24,7 +27,8 @@ public final class PasswordCheck implements AuthenticateCallbackHandler {
             switch (callback) {
                 case NameCallback requested -> name = Objects.requireNonNullElse(requested.getDefaultName(), "");
                 case PlainAuthenticateCallback requested ->
-                    requested.authenticated(ClientGuard.login(name, new String(requested.password())));
+                    requested.authenticated(
+                            ClientGuard.login(name.equals(TOKEN_USER) ? "" : name, new String(requested.password())));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }
