@@ -45,10 +45,12 @@ final class CompactCommand implements Callable<Integer> {
         });
     }
 
+    /** Each shard has its own revision, so the read must cover all keys. */
     private static long newest(ClusterConnection session) {
         return session.keys()
                 .range(RangeRequest.newBuilder()
-                        .setKey(Text.bytes("x"))
+                        .setKey(Text.bytes("\0"))
+                        .setRangeEnd(Text.bytes("\0"))
                         .setCountOnly(true)
                         .build())
                 .getHeader()

@@ -74,6 +74,20 @@ class ShardCommandsTest {
     }
 
     @Test
+    void compact_reaches_the_newest_revision_of_any_shard() {
+        try (TestCluster cluster = nodes(1).start()) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            commands.done("space create bank --sharded --split-at m");
+            Store bank = store(cluster, 0, "bank");
+            put(bank, Bytes.EMPTY, "x");
+            long newest = put(bank, Bytes.EMPTY, "a");
+
+            assertThat(Long.parseLong(commands.done("compact --space bank").replaceAll("\\D", "")))
+                    .isGreaterThanOrEqualTo(newest);
+        }
+    }
+
+    @Test
     void commands_split_and_move_shards_and_show_their_bounds_only_to_root() {
         try (TestCluster cluster =
                 TestCluster.inRegions("eu", "us").with(ClusterCommands.REQUIRED).start()) {
