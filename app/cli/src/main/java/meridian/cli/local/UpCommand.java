@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
 import meridian.command.ExitCode;
@@ -102,6 +103,7 @@ public final class UpCommand implements Callable<Integer> {
             show(resize(found, size));
             return ExitCode.OK;
         }
+        refuseNewSettings(found);
         if (!found.isEmpty() && found.stopped().isEmpty() && rejoin == null) {
             screen.print("The cluster in " + found.folder() + " is running already; nothing was changed.\n");
             show(found);
@@ -147,6 +149,26 @@ public final class UpCommand implements Callable<Integer> {
             current = cluster.cluster(installation, disk);
         }
         return current;
+    }
+
+    /** Most settings take effect only at a start. The settings that the nodes already have are accepted. */
+    private void refuseNewSettings(LocalCluster found) {
+        String settings = cluster.settings(installation, disk);
+        if (settings.isEmpty() || found.running().isEmpty()) {
+            return;
+        }
+        List<NodeFile.Place> places =
+                found.nodes().stream().map(NodeFile.Place::of).toList();
+        Optional<Certificates> certificates = certificates(found.folder(), found, places);
+        for (LocalNode node : found.running()) {
+            NodeFile wanted = NodeFile.write(
+                    settings, NodeFile.Place.of(node), places, found.folder(), certificates, installation.components());
+            if (!wanted.yaml().equals(Bytes.wrap(disk.read(node.file())).toUtf8())) {
+                throw new Failure(node.id()
+                        + " is running with other settings than those of --config; nothing was changed. Stop the cluster first (./meridian down), or edit "
+                        + node.file() + ".");
+            }
+        }
     }
 
     private void refuseToSecure(LocalCluster found) {
