@@ -15,28 +15,38 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.access.AccessKey;
+import meridian.base.Backoff;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Hashes;
 import meridian.base.Machine;
 import meridian.command.Failure;
 
-/** A minimal S3 client for commands, backups and tiered storage: each request is a presigned URL. It never retries. */
-public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
+/** A minimal S3 client for commands, backups and tiered storage: each request is a presigned URL.
+ *
+ * @param attempts for each request that fails on the network or with a temporary error of the server
+ */
+public record S3Client(
+        URI endpoint, String region, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout, int attempts) {
     public static final byte[] NO_BODY = {};
     public static final String TOKEN_HEADER = "x-meridian-token";
     public static final int PART_BYTES = 8 << 20;
     private static final int PARTS_MAX = 10_000;
+    private static final Set<Integer> TEMPORARY_ERRORS = Set.of(408, 429, 500, 502, 503, 504);
+    private static final Backoff BACKOFF =
+            new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), Machine.randomness());
 
-    /** For a provider without regions. */
+    /** For a provider without regions. It never retries. */
     public S3Client(URI endpoint, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
-        this(endpoint, SigV4.ANY_REGION, key, tls, timeout);
+        this(endpoint, SigV4.ANY_REGION, key, tls, timeout, 1);
     }
 
     /** @param etag with its quotes; empty if there is none */
@@ -73,7 +83,12 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
                 .orFail(new ObjectName("", ""))
                 .xml();
         return new S3Client(
-                endpoint, region, new AccessKey(key.text("AccessKeyId"), key.text("SecretAccessKey")), tls, timeout);
+                endpoint,
+                region,
+                new AccessKey(key.text("AccessKeyId"), key.text("SecretAccessKey")),
+                tls,
+                timeout,
+                attempts);
     }
 
     public String url(String method, ObjectName name, Map<String, String> query, Duration expires) {
@@ -98,6 +113,26 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
     }
 
     private Response send(String url, String method, Map<String, String> headers, byte[] body) {
+        for (int attempt = 1; mayRetry(attempt); attempt++) {
+            try {
+                Response response = sendOnce(url, method, headers, body);
+                if (!TEMPORARY_ERRORS.contains(response.status)) {
+                    return response;
+                }
+                response.bytes();
+            } catch (UncheckedIOException _) {
+                // Only the error of the last attempt is reported.
+            }
+            LockSupport.parkNanos(BACKOFF.pause(attempt).toNanos());
+        }
+        return sendOnce(url, method, headers, body);
+    }
+
+    private boolean mayRetry(int attempt) {
+        return attempt < attempts && !Thread.currentThread().isInterrupted();
+    }
+
+    private Response sendOnce(String url, String method, Map<String, String> headers, byte[] body) {
         try {
             HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
             tls.ifPresent(sockets -> ((HttpsURLConnection) http).setSSLSocketFactory(sockets));

@@ -22,6 +22,8 @@ import meridian.server.config.Kinds;
  * @param credentials a file; empty for the environment
  */
 public record StorageLocation(String url, String region, Optional<Path> credentials, Optional<Path> authorities) {
+    private static final int ATTEMPTS = 5;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     public StorageLocation {
@@ -66,7 +68,8 @@ public record StorageLocation(String url, String region, Optional<Path> credenti
                         region,
                         key,
                         authorities.map(file -> TlsFiles.clientSockets(file, null, null)),
-                        TIMEOUT),
+                        TIMEOUT,
+                        ATTEMPTS),
                 ObjectName.parse(uri.getPath()),
                 disk);
     }
