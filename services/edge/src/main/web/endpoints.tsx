@@ -79,7 +79,7 @@ const COLUMNS: Column<Endpoint>[] = [
     by: ({ traffic }) => traffic.perSecond,
     cell: ({ traffic }) => say(traffic.perSecond, ""),
   },
-  { title: "Last minute", class: "wide", cell: ({ lately }) => <Spark values={lately} /> },
+  { title: "Trend", class: "wide", cell: ({ lately }) => <Spark values={lately} /> },
   {
     title: "Errors",
     class: "n",
@@ -120,7 +120,7 @@ function turn({ service, is }: Endpoint, again: () => void): void {
 
 type Show = "all" | "bad" | "unused";
 
-export function Endpoints({ rows, again }: { rows: readonly Endpoint[]; again: () => void }) {
+export function Endpoints({ rows, period, again }: { rows: readonly Endpoint[]; period: string; again: () => void }) {
   const [typed, setTyped] = useState("");
   const [show, setShow] = useState<Show>("all");
   const [most, setMost] = useState(ROWS);
@@ -148,7 +148,7 @@ export function Endpoints({ rows, again }: { rows: readonly Endpoint[]; again: (
     </div>
   );
   return (
-    <Section title="Endpoints" about="last minute" end={<span class="live">live</span>}>
+    <Section title="Endpoints" about={period} end={<span class="live">live</span>}>
       <div class="bar">
         <input
           class="field"

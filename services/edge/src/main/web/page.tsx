@@ -10,9 +10,10 @@ import { count, say, several } from "@console/text";
 import { Caches } from "./cache";
 import { ErrorShare, took } from "./cells";
 import { Endpoints, rowsOf } from "./endpoints";
-import { type Sample, type Status, type Traffic, traffic } from "./samples";
+import { period, type Sample, type Status, type Traffic, traffic } from "./samples";
 
 const REFRESH = 5000;
+const FIRST_REFRESH = 1000;
 const SAMPLES = 13;
 
 /** The samples of the last minute, oldest first. */
@@ -69,6 +70,11 @@ function Gateway() {
   const requested = useRequest<Status>("edge/status", {}, REFRESH);
   const samples = useSamples(requested.value, requested.at);
   const [first, last] = [samples[0], samples.at(-1)];
+  const measured = period(samples);
+  useEffect(() => {
+    const timer = samples.length === 1 ? setTimeout(requested.again, FIRST_REFRESH) : undefined;
+    return () => clearTimeout(timer);
+  }, [samples.length]);
   if (requested.error?.status === 404) {
     return (
       <Empty title="No gateway is configured">
@@ -76,7 +82,7 @@ function Gateway() {
       </Empty>
     );
   }
-  if (!first || !last) return <ErrorNotice requested={requested} />;
+  if (!first || !last || !measured) return <ErrorNotice requested={requested} />;
 
   const all = traffic(first, last, (status) => status.routes);
   const rows = rowsOf(samples);
@@ -97,12 +103,12 @@ function Gateway() {
             : "All endpoints are healthy."
         }
       >
-        {samples.length > 1 ? `${count(all.perSecond)} requests per second, error rate ${share}.` : "Measuring…"}{" "}
+        {count(all.perSecond)} requests per second, error rate {share}.{" "}
         {last.status.draining && "It accepts no new connections."} This is the gateway of {cluster.value?.seenFrom}.
       </Summary>
       <div class="grid">
-        <Endpoints rows={rows} again={requested.again} />
-        <Section title="Routes" about="last minute">
+        <Endpoints rows={rows} period={measured} again={requested.again} />
+        <Section title="Routes" about={measured}>
           <Table
             name="Routes"
             columns={ROUTES}

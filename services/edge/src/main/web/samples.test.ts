@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Counted, type Sample, quantile, type Status, traffic } from "./samples";
+import { type Counted, type Sample, period, quantile, type Status, traffic } from "./samples";
 
 function look(at: number, counted: Counted): Sample {
   const status: Status = {
@@ -45,4 +45,10 @@ test("a restarted gateway counts from zero", () => {
 
 test("without requests there is no latency", () => {
   assert.equal(quantile({ requests: 0, errors: 0, times: [[1, 0]] }, 0.99), undefined);
+});
+
+test("the period is the time that was measured", () => {
+  const counted = { requests: 100, errors: 0, times: [] };
+  assert.equal(period([look(0, counted)]), undefined);
+  assert.equal(period([look(0, counted), look(5000, counted)]), "last 5 s");
 });

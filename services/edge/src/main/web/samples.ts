@@ -86,3 +86,9 @@ export function traffic(earlier: Sample, later: Sample, pick: (status: Status) =
     ...(nearlyAll !== undefined && { nearlyAll }),
   };
 }
+
+/** The time that the samples cover. They begin when the page is opened, and one sample gives no rate. */
+export function period(samples: readonly Sample[]): string | undefined {
+  const seconds = Math.round(((samples.at(-1)?.at ?? 0) - (samples[0]?.at ?? 0)) / 1000);
+  return samples.length < 2 ? undefined : `last ${Math.max(1, seconds)} s`;
+}

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
+import meridian.component.FaultTolerance;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
@@ -74,8 +75,13 @@ final class Console implements RunningComponent {
                         _ -> access.publish(),
                         SessionPage.LOGOUT,
                         session::revoke));
-        ClusterMonitor watch =
-                ClusterMonitor.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
+        ClusterMonitor watch = ClusterMonitor.start(
+                node.clusterName(),
+                node.cluster(),
+                folder,
+                questions,
+                () -> node.use(FaultTolerance.Survey.class).take(),
+                node.ports());
         node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.refresh(), declared));
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.component.Impact.Loss;
 
-/** The assumed failure of one region, in addition to the members that are down. Nodes are identified by name. */
+/** The assumed failure of one region or one node, in addition to the members that are down. Nodes are identified by name. */
 public final class RegionFailure {
     private final String region;
     private final Set<String> failed = new HashSet<>();
@@ -24,11 +25,26 @@ public final class RegionFailure {
             List<ClusterMember> members,
             List<ResourceImpact> resources,
             Predicate<ResourceImpact> visible) {
+        this(region, member -> member.site().region().equals(region), members, resources, visible);
+    }
+
+    /** Its {@link #region} is empty. */
+    public static RegionFailure ofNodes(
+            Set<NodeId> nodes, List<ClusterMember> members, List<ResourceImpact> resources) {
+        return new RegionFailure("", member -> nodes.contains(member.node()), members, resources, _ -> false);
+    }
+
+    private RegionFailure(
+            String region,
+            Predicate<ClusterMember> fails,
+            List<ClusterMember> members,
+            List<ResourceImpact> resources,
+            Predicate<ResourceImpact> visible) {
         this.region = region;
         this.visible = visible;
         resources.forEach(each -> this.resources.put(each.name(), each));
         for (ClusterMember member : members) {
-            if (member.site().region().equals(region)) {
+            if (fails.test(member)) {
                 failed.add(member.node().name());
             } else if (member.isAlive()) {
                 survivors.add(member.node().name());
@@ -44,7 +60,7 @@ public final class RegionFailure {
         return failed.contains(node);
     }
 
-    /** Whether the node is up, and in another region. */
+    /** Whether the node is up, and does not fail. */
     public boolean spares(String node) {
         return survivors.contains(node);
     }

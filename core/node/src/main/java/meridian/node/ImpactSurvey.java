@@ -20,6 +20,7 @@ import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.component.ComponentStatus;
+import meridian.component.FaultTolerance;
 import meridian.component.Impact;
 import meridian.component.ImpactReport;
 import meridian.component.NodeContext;
@@ -56,6 +57,9 @@ final class ImpactSurvey implements RunningComponent {
                 _ -> names(state -> state != ComponentStatus.State.DISABLED && state != ComponentStatus.State.IDLE)
                         .toArray(String[]::new));
         this.api = new UserApi(node);
+        node.offer(
+                FaultTolerance.Survey.class,
+                () -> survey().thenApply(resources -> FaultTolerance.of(cluster.members(), resources)));
         api.local(ImpactReport.CALL, (request, _) -> report(request.user()));
     }
 

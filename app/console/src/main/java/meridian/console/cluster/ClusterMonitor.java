@@ -11,6 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.component.FaultTolerance;
 import meridian.console.Json;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
@@ -36,6 +37,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final int EVENTS_MAX = 300;
 
     private final NodeQueries questions;
+    private final FaultTolerance.Survey survey;
     private final Cluster cluster;
     private final Environment ports;
     private final ClusterViewFile memory;
@@ -45,23 +47,38 @@ public final class ClusterMonitor implements AutoCloseable {
     private final Thread thread;
     private final long started;
     private ClusterView view;
-    private long watchedAt;
+    private volatile long watchedAt;
+    private long surveyedAt;
+    private volatile FaultTolerance tolerance = FaultTolerance.NOT_CHECKED;
 
-    private ClusterMonitor(String name, Cluster cluster, Path folder, NodeQueries questions, Environment ports) {
+    private ClusterMonitor(
+            String name,
+            Cluster cluster,
+            Path folder,
+            NodeQueries questions,
+            FaultTolerance.Survey survey,
+            Environment ports) {
         this.cluster = cluster;
         this.questions = questions;
+        this.survey = survey;
         this.ports = ports;
         this.memory = new ClusterViewFile(ports.disk(), folder);
         this.view = memory.read(name, cluster.self().node().name());
         this.started = ports.ticker().nanos();
         this.watchedAt = started - WATCHED.toNanos();
+        this.surveyedAt = watchedAt;
         this.thread = Tasks.service("console-watch", this::run);
     }
 
     /** @param questions queries for {@code facts} */
     public static ClusterMonitor start(
-            String name, Cluster cluster, Path folder, NodeQueries questions, Environment ports) {
-        ClusterMonitor watch = new ClusterMonitor(name, cluster, folder, questions, ports);
+            String name,
+            Cluster cluster,
+            Path folder,
+            NodeQueries questions,
+            FaultTolerance.Survey survey,
+            Environment ports) {
+        ClusterMonitor watch = new ClusterMonitor(name, cluster, folder, questions, survey, ports);
         watch.thread.start();
         return watch;
     }
@@ -139,6 +156,7 @@ public final class ClusterMonitor implements AutoCloseable {
 
     private void poll() throws InterruptedException {
         try {
+            surveyIfWatched();
             ClusterView before = latest();
             ClusterView after = poll(before, questions.request("facts", Json.object(), TIMEOUT));
             if (!after.events().equals(before.events()) || before.nodes().isEmpty()) {
@@ -147,6 +165,16 @@ public final class ClusterMonitor implements AutoCloseable {
             publish(after);
         } catch (RuntimeException e) {
             LOG.warn("the console failed to poll the cluster", e);
+        }
+    }
+
+    /** A survey asks every component about all its resources, so none is taken without an open page. */
+    private void surveyIfWatched() {
+        if (!pause().equals(PAUSE_WATCHED)) {
+            tolerance = FaultTolerance.NOT_CHECKED;
+        } else if (ports.ticker().since(surveyedAt).compareTo(PAUSE) >= 0) {
+            surveyedAt = ports.ticker().nanos();
+            survey.take().exceptionally(_ -> FaultTolerance.NOT_CHECKED).thenAccept(result -> tolerance = result);
         }
     }
 
@@ -170,7 +198,8 @@ public final class ClusterMonitor implements AutoCloseable {
                 before.seenFrom(),
                 now,
                 nodes,
-                events.subList(Math.max(0, events.size() - EVENTS_MAX), events.size()));
+                events.subList(Math.max(0, events.size() - EVENTS_MAX), events.size()),
+                tolerance);
     }
 
     private void publish(ClusterView after) {

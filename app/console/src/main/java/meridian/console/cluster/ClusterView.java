@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.component.FaultTolerance;
 
 /**
  * The cluster as one node sees it at one moment.
@@ -11,10 +12,15 @@ import java.util.Optional;
  * @param seenFrom that node, which is among the nodes
  * @param events recent events, newest last
  */
-public record ClusterView(String cluster, String seenFrom, long at, List<NodeView> nodes, List<Event> events) {
+public record ClusterView(
+        String cluster, String seenFrom, long at, List<NodeView> nodes, List<Event> events, FaultTolerance tolerance) {
     public ClusterView {
         nodes = List.copyOf(nodes);
         events = List.copyOf(events);
+    }
+
+    ClusterView(String cluster, String seenFrom, long at, List<NodeView> nodes, List<Event> events) {
+        this(cluster, seenFrom, at, nodes, events, FaultTolerance.NOT_CHECKED);
     }
 
     Optional<NodeView> node(String id) {
@@ -41,10 +47,11 @@ public record ClusterView(String cluster, String seenFrom, long at, List<NodeVie
         return found;
     }
 
+    /** A node that is connected still votes, even if it is too busy to send its status. */
     List<NodeView> votersUp() {
         return members(false).stream()
                 .flatMap(id -> node(id).stream())
-                .filter(NodeView::isUp)
+                .filter(node -> node.state() != NodeView.State.DOWN)
                 .toList();
     }
 

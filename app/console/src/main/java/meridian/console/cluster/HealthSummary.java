@@ -1,11 +1,12 @@
 package meridian.console.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
+import meridian.component.Impact;
 import meridian.component.Problem;
 import meridian.console.Json;
 
@@ -15,6 +16,8 @@ import meridian.console.Json;
  * @param state {@code well}, {@code look} or {@code bad}
  */
 public record HealthSummary(String state, String title, String text) {
+    private static final String NOT_KNOWN = "Whether all resources survive the failure of a node is not known.";
+
     /** @param problems the worst first */
     static HealthSummary of(ClusterView view, List<Problem> problems) {
         String reserve = canLose(view);
@@ -47,7 +50,10 @@ public record HealthSummary(String state, String title, String text) {
     static String canLose(ClusterView view) {
         int voters = view.members(false).size();
         int spare = view.spare();
-        if (voters <= 1) {
+        if (voters == 0) {
+            return NOT_KNOWN;
+        }
+        if (voters == 1) {
             return "There is no redundancy: while the node is down nothing is served, and a disk failure loses data.";
         }
         if (spare < 0) {
@@ -58,23 +64,32 @@ public record HealthSummary(String state, String title, String text) {
                     + Formats.either(view.votersUp().stream().map(NodeView::id).toList())
                     + " fails, writes stop until another node is back.";
         }
-        return (spare == 1 ? "Any one node may fail" : "Any " + spare + " nodes may fail") + " without an outage."
-                + regions(view, spare);
+        Map<String, Impact.Availability> nodes = view.tolerance().nodes();
+        if (nodes.containsValue(Impact.Availability.STOPS)) {
+            return outage(nodes);
+        }
+        return nodes.isEmpty() || nodes.containsValue(Impact.Availability.UNKNOWN)
+                ? NOT_KNOWN
+                : "Any one node may fail without an outage."
+                        + regions(view.tolerance().regions());
     }
 
-    private static String regions(ClusterView view, int spare) {
-        Map<String, Integer> voters = new TreeMap<>();
-        view.votersUp().forEach(node -> voters.merge(node.text("region"), 1, Integer::sum));
-        if (voters.size() < 2) {
+    private static String regions(Map<String, Impact.Availability> regions) {
+        if (regions.size() < 2) {
             return "";
         }
-        List<String> needed = voters.entrySet().stream()
-                .filter(region -> region.getValue() > spare)
-                .map(Map.Entry::getKey)
+        return switch (Collections.max(regions.values())) {
+            case CONTINUES -> " So may any one region.";
+            case UNKNOWN -> "";
+            case STOPS -> " " + outage(regions);
+        };
+    }
+
+    private static String outage(Map<String, Impact.Availability> failures) {
+        List<String> needed = failures.keySet().stream()
+                .filter(name -> failures.get(name) == Impact.Availability.STOPS)
                 .toList();
-        return needed.isEmpty()
-                ? " So may any one region."
-                : " Losing " + String.join(" or ", needed) + " as a whole would stop writes.";
+        return "If " + Formats.either(needed) + " fails, some resources become unavailable.";
     }
 
     ObjectNode toJson() {

@@ -100,7 +100,7 @@ final class Problems {
         }
         int voters = view.members(false).size();
         List<String> missing = view.members(false).stream()
-                .filter(id -> view.node(id).filter(NodeView::isUp).isEmpty())
+                .filter(id -> view.votersUp().stream().map(NodeView::id).noneMatch(id::equals))
                 .toList();
         return Stream.of(critical(
                         "nodes",

@@ -10,9 +10,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
+import meridian.component.FaultTolerance;
 import meridian.component.Problem;
+import meridian.component.ResourceImpact;
 import meridian.console.Json;
 import org.junit.jupiter.api.Test;
 
@@ -24,6 +30,8 @@ class ProblemsTest {
 
     /** Three healthy nodes. */
     private final List<NodeView> nodes = new ArrayList<>(List.of(well("n1", "eu"), well("n2", "us"), well("n3", "ap")));
+
+    private final List<ResourceImpact> resources = new ArrayList<>(List.of(replicatedOn("n1", "n2", "n3")));
 
     private static NodeView well(String id, String region) {
         ObjectNode facts = json("""
@@ -48,7 +56,21 @@ class ProblemsTest {
     }
 
     private ClusterView view() {
-        return new ClusterView("orders", "n1", NOW, nodes, List.of());
+        List<ClusterMember> members = nodes.stream()
+                .map(node -> new ClusterMember(
+                        new Site(new NodeId(node.id()), node.text("region"), Site.NO_ZONE),
+                        node.state() == NodeView.State.DOWN
+                                ? ClusterMember.Liveness.STOPPED
+                                : ClusterMember.Liveness.ALIVE,
+                        false,
+                        Optional.empty()))
+                .toList();
+        return new ClusterView("orders", "n1", NOW, nodes, List.of(), FaultTolerance.of(members, resources));
+    }
+
+    private static ResourceImpact replicatedOn(String... replicas) {
+        return new ResourceImpact(
+                "database shop", _ -> true, failure -> failure.ofMajority(List.of(replicas), List.of(replicas)));
     }
 
     private List<Problem> problems() {
@@ -87,6 +109,27 @@ class ProblemsTest {
                         "well",
                         "The cluster is healthy.",
                         "All 3 nodes respond. Any one node may fail without an outage. So may any one region."));
+    }
+
+    @Test
+    void a_resource_with_one_replica_limits_the_fault_tolerance() {
+        resources.add(replicatedOn("n2"));
+
+        assertThat(outlook().text()).isEqualTo("All 3 nodes respond. If n2 fails, some resources become unavailable.");
+    }
+
+    @Test
+    void nothing_is_promised_while_a_resource_is_not_checked() {
+        resources.add(replicatedOn());
+
+        assertThat(outlook().text()).endsWith("is not known.");
+    }
+
+    @Test
+    void busy_nodes_are_not_missing_voters() {
+        nodes.replaceAll(known -> new NodeView(known.id(), NodeView.State.UNKNOWN, NOW, NOW, known.facts()));
+
+        assertThat(titles()).hasSize(3).allMatch(title -> title.endsWith("is not responding"));
     }
 
     @Test
@@ -272,7 +315,7 @@ class ProblemsTest {
     void a_region_that_must_not_be_lost_is_named() {
         facts(1).put("region", "eu");
 
-        assertThat(outlook().text()).endsWith("Losing eu as a whole would stop writes.");
+        assertThat(outlook().text()).endsWith("If eu fails, some resources become unavailable.");
     }
 
     @Test

@@ -58,7 +58,7 @@ public record ChunkPlacement(List<Site> sites, String home) {
     public String survives() {
         List<Site> nodes = fill(List.of());
         if (nodes.size() < REPLICAS) {
-            return "no loss";
+            return "no failure";
         }
         boolean apart = nodes.stream().map(Site::region).distinct().count() == REPLICAS
                 && (home.isEmpty() || sites.size() == REPLICAS);
