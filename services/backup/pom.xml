@@ -49,7 +49,7 @@
       <dependencies>
         <dependency>
           <groupId>io.meridian</groupId>
-          <artifactId>meridian-terminal</artifactId>
+          <artifactId>meridian-testcluster</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -8,7 +8,7 @@ import java.util.Locale;
 public enum Survival {
     /** One voter. */
     NONE,
-    /** Three voters, as far apart as can be; fewer only until there are three nodes. For internal and restored spaces. */
+    /** Three voters, as far apart as can be; fewer only until there are three nodes. The default on one node, and for internal and restored spaces. */
     NODE,
     /** Three voters in its home region, each in another zone. */
     ZONE,
@@ -22,10 +22,10 @@ public enum Survival {
                 .orElseThrow(() -> new IllegalArgumentException("a space survives region, zone or none"));
     }
 
-    /** Several nodes never default to {@link #NONE}: a single replica must be asked for. */
+    /** Never {@link #NONE}: a resource keeps a single replica in a growing cluster only if its owner asks for that. */
     public static Survival defaultFor(List<Site> members) {
         if (members.size() == 1) {
-            return NONE;
+            return NODE;
         }
         long regions = members.stream()
                 .map(Site::region)

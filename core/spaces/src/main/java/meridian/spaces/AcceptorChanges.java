@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.cluster.Placement;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
@@ -68,7 +70,27 @@ final class AcceptorChanges {
                 return advance(now.joint(next));
             }
         }
-        return NOTHING;
+        List<AcceptorId> grown = space.survival() == Survival.NODE ? grown(now, survey) : next;
+        return next.size() < grown.size() && grown.size() == VoterPlacement.DOMAINS
+                ? advance(now.joint(grown))
+                : NOTHING;
+    }
+
+    /** Adds acceptors to a space from the time when the cluster had fewer than three nodes. */
+    private List<AcceptorId> grown(Configuration now, SpaceHealth survey) {
+        List<NodeId> having = now.acceptors().stream().map(AcceptorId::node).toList();
+        List<Site> sites = changes.first().stayingSites(survey.catalogue());
+        List<Site> existing =
+                sites.stream().filter(site -> having.contains(site.node())).toList();
+        Stream<AcceptorId> added = Placement.spread(existing, sites, sites.size()).stream()
+                .skip(existing.size())
+                .flatMap(site -> survey
+                        .progress(number, site.node())
+                        .map(progress -> new AcceptorId(site.node(), progress.incarnation(), now.epoch() + 1))
+                        .stream());
+        return Stream.concat(now.acceptors().stream(), added)
+                .limit(VoterPlacement.DOMAINS)
+                .toList();
     }
 
     /** Empty if the acceptor responds, or has not been down for long. */

@@ -290,9 +290,6 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                         + ": retry once they have seen the deletion, or remove those that are permanently gone");
         require(catalogue.spaces().size() < config.max(), "spaces.max allows " + config.max() + " spaces");
         require(List.of("", "raft", "paxos").contains(request.getKind()), "a space is of the kind raft or paxos");
-        require(
-                name.startsWith(Spaces.INTERNAL) || !request.getSurvive().equals(Survival.NODE.word()),
-                "a space survives region, zone or none");
         require(request.getQuotaBytes() >= 0, "a quota cannot be negative");
         require(port >= 0 && port <= Spaces.PORT_MAX, "a space's port is at most " + Spaces.PORT_MAX);
         require(

@@ -113,7 +113,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
     private CreateSpaceRequest.Builder place(CreateSpaceRequest.Builder original) {
         List<Site> sites =
                 node.cluster().members().stream().map(ClusterMember::site).toList();
-        List<Survival> goals = List.of(Survival.REGION, Survival.ZONE, Survival.NONE);
+        List<Survival> goals = List.of(Survival.REGION, Survival.ZONE, Survival.NODE, Survival.NONE);
         return Stream.concat(
                         goals.stream()
                                 .filter(goal -> goal.word().equals(original.getSurvive()))

@@ -7,6 +7,8 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.component.ComponentStatus;
 import meridian.component.Problem;
 import meridian.paxos.AcceptorId;
@@ -45,6 +47,18 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive) {
                                                 && !(alive.contains(member.node())
                                                         && health.isReady(shard.number(), member, 0))))
                                 .isPresent()));
+    }
+
+    /** Those that have fewer voters than the cluster now has room for. */
+    private List<String> growing() {
+        return names(space -> space.survival() == Survival.NODE
+                && alive.size() >= VoterPlacement.DOMAINS
+                && (space.isEverywhere()
+                        ? voters(space).count() < VoterPlacement.DOMAINS
+                        : health.serving(space).stream()
+                                .flatMap(shard -> health.leader(shard.number()).stream())
+                                .anyMatch(leader ->
+                                        Member.voters(leader.members()).size() < VoterPlacement.DOMAINS)));
     }
 
     List<String> stalled() {
@@ -94,6 +108,7 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive) {
                         "Puts are refused until keys are deleted and the history is compacted.",
                         problem -> problem.with("meridian space show " + full().getFirst(), "shows the sizes")))
                 .or(() -> listing(ComponentStatus.State.DEGRADED, "a voter is missing in ", underReplicated()))
+                .or(() -> listing(ComponentStatus.State.DEGRADED, "voters are being added to ", growing()))
                 .or(() -> listing(
                         ComponentStatus.State.DEGRADED,
                         "failed to reconcile group ",

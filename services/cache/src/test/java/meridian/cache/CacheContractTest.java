@@ -62,4 +62,9 @@ class CacheContractTest extends ComponentContract {
             }
         };
     }
+
+    @Override
+    protected boolean isBackedUp() {
+        return false;
+    }
 }

@@ -7,6 +7,7 @@ import com.yammer.metrics.core.MetricName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
@@ -33,6 +34,7 @@ import meridian.kafka.security.ClientGuard;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -56,6 +58,8 @@ final class Broker implements AutoCloseable {
     private static final Duration BROKERS_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final String SIZE = "Log.Size";
+    private static final Field REPLICATION = KafkaFields.find(QuorumController.class, "replicationControl");
+    private static final Field DEFAULT_FACTOR = KafkaFields.find(REPLICATION.getType(), "defaultReplicationFactor");
 
     /** The metrics of a {@link Load}, in its order. Kafka has hundreds more. */
     private static final List<String> LOAD = List.of(
@@ -76,6 +80,7 @@ final class Broker implements AutoCloseable {
      * @param bytes of all its replicas
      * @param messagesIn from clients; this and the next two count since the broker started
      * @param delayed whether it has a replica of a topic for delayed messages
+     * @param internalReplicas the lowest replication factor of an internal topic
      */
     record Load(
             boolean runs,
@@ -87,8 +92,9 @@ final class Broker implements AutoCloseable {
             long messagesIn,
             long bytesIn,
             long bytesOut,
-            boolean delayed) {
-        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false);
+            boolean delayed,
+            int internalReplicas) {
+        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX);
     }
 
     /** Wired as in Kafka's own main class, which does not expose them. */
@@ -230,7 +236,23 @@ final class Broker implements AutoCloseable {
                 all.get(5),
                 all.get(6),
                 all.get(7),
-                delayed);
+                delayed,
+                internalReplicas());
+    }
+
+    private int internalReplicas() {
+        return broker.metadataCache().currentImage().topics().topicsByName().values().stream()
+                .filter(topic -> InternalTopics.contains(topic.name()))
+                .flatMap(topic -> topic.partitions().values().stream())
+                .mapToInt(partition -> partition.replicas.length)
+                .min()
+                .orElse(ReplicationFactor.MAX);
+    }
+
+    /** Kafka has no way to change this setting without a restart. */
+    void setDefaultReplicationFactor(int factor) {
+        controller.ifPresent(server ->
+                KafkaFields.write(DEFAULT_FACTOR, KafkaFields.read(REPLICATION, server.controller()), (short) factor));
     }
 
     private static long number(Metric metric) {

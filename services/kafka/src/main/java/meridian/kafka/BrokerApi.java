@@ -19,6 +19,8 @@ final class BrokerApi {
     static final Method<Launch, Boolean> START = new Method<>("start", Launch.class, Boolean.class);
 
     static final Method<Feeds.Wanted, Boolean> SET_FEEDS = new Method<>("set-feeds", Feeds.Wanted.class, Boolean.class);
+    static final Method<Integer, Boolean> SET_REPLICATION_FACTOR =
+            new Method<>("set-replication-factor", Integer.class, Boolean.class);
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);
     static final Method<Topics.Read, Topics.Page> READ_MESSAGES =
             new Method<>("read-messages", Topics.Read.class, Topics.Page.class);

@@ -56,6 +56,9 @@ public final class BrokerMain implements BrokerContext {
         node.handle(
                 BrokerApi.LOAD,
                 _ -> Objects.requireNonNull(broker, "set by start").load());
+        node.perform(
+                BrokerApi.SET_REPLICATION_FACTOR,
+                factor -> Objects.requireNonNull(broker, "set by start").setDefaultReplicationFactor(factor));
         node.perform(BrokerApi.STOP, _ -> stop());
     }
 

@@ -138,6 +138,10 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                 : 1;
     }
 
+    int replicationFactor() {
+        return Math.min(ReplicationFactor.MAX, brokers.size());
+    }
+
     /** The controllers' bootstrap addresses. */
     String controllers() {
         return brokers.values().stream()

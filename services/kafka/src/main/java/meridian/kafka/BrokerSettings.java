@@ -32,7 +32,6 @@ final class BrokerSettings {
     /** The number of client ports; the inter-broker ports follow them. */
     private static final int INTERNAL = 2;
 
-    private static final int REPLICAS_MAX = 3;
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
@@ -95,7 +94,7 @@ final class BrokerSettings {
         Map<String, String> settings = new TreeMap<>(SMALL);
         settings.putAll(BOUNDED);
         // A message is acknowledged when it is on disk on two brokers.
-        int replicas = Math.min(REPLICAS_MAX, brokers.brokers().size());
+        int replicas = brokers.replicationFactor();
         String synchronous = replicas == 1 ? "1" : "2";
         settings.put("log.flush.interval.messages", "1");
         settings.put("min.insync.replicas", synchronous);

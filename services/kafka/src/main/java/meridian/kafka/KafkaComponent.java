@@ -119,7 +119,7 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
 
     @Override
     public List<String> stateNotRestored() {
-        return List.of(BrokerRegistry.BROKERS);
+        return List.of(BrokerRegistry.BROKERS, ReplicationFactor.KEY);
     }
 
     @Override

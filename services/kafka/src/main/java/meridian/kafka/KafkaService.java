@@ -269,8 +269,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
                 config.port().listen());
-        RunningBroker running = new RunningBroker(
-                started, node, launch.client(), feeds, brokers.of(place.id()), config.rebalanceRate());
+        RunningBroker running =
+                new RunningBroker(started, node, launch.client(), feeds, brokers.of(place.id()), config);
         broker = running;
         return running;
     }
@@ -334,12 +334,18 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         }
         // Kafka needs some seconds to notice a broker that is gone.
         Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
+        BrokerMap brokers = known;
+        boolean lacksReplicas = brokers != null
+                && running()
+                        .filter(own -> own.replication().isTooLow(brokers, now))
+                        .isPresent();
         ComponentStatus status = new ComponentStatus(
-                now.underReplicated() == 0 && down.isEmpty()
+                now.underReplicated() == 0 && down.isEmpty() && !lacksReplicas
                         ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " under-replicated"
+                        + (lacksReplicas ? "; topics lack replicas on the new brokers" : "")
                         + (down.isEmpty() ? "" : "; unreachable: " + down));
         return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
                 ? status

@@ -1,6 +1,7 @@
 package meridian.kafka;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -79,6 +81,44 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         return moved;
     }
 
+    /**
+     * The new replicas of the partitions that have fewer than the factor. Their preferred leaders are spread within their region.
+     *
+     * @param wanted whether a topic with this number of replicas should get more
+     */
+    Map<TopicPartition, List<Integer>> raised(int factor, BiPredicate<String, Integer> wanted) {
+        Map<Integer, Integer> counts = counts(replicas.values().stream().flatMap(List::stream));
+        Map<TopicPartition, List<Integer>> raised = new LinkedHashMap<>();
+        replicas.forEach((partition, all) -> {
+            if (all.size() < factor && wanted.test(partition.topic(), all.size())) {
+                List<Integer> free = leastUsedExcept(all, counts);
+                List<Site> candidates = free.stream().map(sites::get).toList();
+                List<Site> existing = all.stream()
+                        .flatMap(each -> Stream.ofNullable(sites.get(each)))
+                        .toList();
+                List<Integer> next = new ArrayList<>(all);
+                Placement.spread(existing, candidates, existing.size() + factor - all.size()).stream()
+                        .skip(existing.size())
+                        .forEach(site -> {
+                            next.add(free.get(candidates.indexOf(site)));
+                            counts.merge(next.getLast(), 1, Integer::sum);
+                        });
+                Collections.rotate(next, partition.partition());
+                next.sort(Comparator.comparing(each -> !region(each, sites).equals(region(all.getFirst(), sites))));
+                raised.put(partition, next);
+            }
+        });
+        return raised;
+    }
+
+    private List<Integer> leastUsedExcept(List<Integer> taken, Map<Integer, Integer> counts) {
+        return sites.keySet().stream()
+                .filter(each -> !taken.contains(each))
+                .sorted(Comparator.comparing((Integer each) -> counts.getOrDefault(each, 0))
+                        .thenComparing(each -> each))
+                .toList();
+    }
+
     private record Move(TopicPartition partition, List<Integer> before, int from, int to) {
         List<Integer> after() {
             return before.stream().map(each -> each == from ? to : each).toList();
@@ -148,11 +188,7 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
                 .filter(each -> each != leaving)
                 .flatMap(each -> Stream.ofNullable(known.get(each)))
                 .toList();
-        List<Integer> free = sites.keySet().stream()
-                .filter(each -> !all.contains(each))
-                .sorted(Comparator.comparing((Integer each) -> counts.getOrDefault(each, 0))
-                        .thenComparing(each -> each))
-                .toList();
+        List<Integer> free = leastUsedExcept(all, counts);
         List<Site> candidates = free.stream().map(sites::get).toList();
         List<Site> chosen = all.getFirst() == leaving || staysInOneRegion(partition, all, known)
                 ? Placement.within(region(leaving, known), staying, candidates, staying.size() + 1)

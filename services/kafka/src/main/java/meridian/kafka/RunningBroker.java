@@ -27,6 +27,7 @@ final class RunningBroker implements Supervisor.Instance {
     private final NodeContext node;
     private final Map<String, Object> client;
     private final Decommission decommission;
+    private final ReplicationFactor replication;
     private final List<Job> jobs;
     private final CompletableFuture<Job> quorumCheck = new CompletableFuture<>();
 
@@ -35,6 +36,7 @@ final class RunningBroker implements Supervisor.Instance {
     private volatile Broker.Load load = Broker.Load.UNKNOWN;
     private volatile Map<String, Double> lags = Map.of();
     private Feeds.Wanted feeds = Feeds.Wanted.NONE;
+    private int sentFactor;
 
     /** @param client settings for a superuser client of this broker */
     RunningBroker(
@@ -43,21 +45,28 @@ final class RunningBroker implements Supervisor.Instance {
             Map<String, Object> client,
             FeedRegistry registry,
             BrokerMap.Entry self,
-            long rebalanceRate) {
+            KafkaComponentConfig config) {
         this.joining = self.controller();
         this.process = process;
         this.node = node;
         this.client = client;
         this.decommission = new Decommission(node, client);
-        Rebalance rebalance = new Rebalance(node, client, decommission, rebalanceRate);
+        Rebalance rebalance = new Rebalance(node, client, decommission, config.rebalanceRate());
+        this.replication = new ReplicationFactor(
+                node, client, decommission, config.settings().keySet());
         quorumCheck.complete(node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())));
         this.jobs = List.of(
-                node.jobs().every("feeds", POLL_INTERVAL, () -> updateFeeds(registry)),
+                node.jobs().every("configure", POLL_INTERVAL, () -> {
+                    updateReplicationFactor();
+                    updateFeeds(registry);
+                }),
                 quorumCheck.join(),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
                 node.jobs().onLeader("reassign", POLL_INTERVAL, _ -> {
                     decommission.run();
-                    rebalance.run();
+                    if (replication.run(load)) {
+                        rebalance.run();
+                    }
                 }),
                 node.jobs().onLeader("group-lags", LAG_INTERVAL, _ -> updateLags()));
     }
@@ -73,6 +82,18 @@ final class RunningBroker implements Supervisor.Instance {
             process.setFeeds(wanted);
             feeds = wanted;
         }
+    }
+
+    private void updateReplicationFactor() throws InterruptedException, ExecutionException {
+        int factor = replication.current().orElse(sentFactor);
+        if (factor != sentFactor) {
+            process.call(BrokerApi.SET_REPLICATION_FACTOR, factor).get();
+            sentFactor = factor;
+        }
+    }
+
+    ReplicationFactor replication() {
+        return replication;
     }
 
     private void updateLags() throws InterruptedException, ExecutionException {

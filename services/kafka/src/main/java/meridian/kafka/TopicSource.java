@@ -228,8 +228,11 @@ final class TopicSource implements BackupSource {
         }
         Map<String, String> settings = new HashMap<>(topic.settings);
         settings.putAll(RESTORING);
-        int replicas =
-                Math.min(topic.replicas, registry.read().orElseThrow().brokers().size());
+        BrokerMap brokers = registry.read().orElseThrow();
+        // The backup may be of a smaller cluster.
+        int fewest =
+                topic.replicas == 1 && ReplicationFactor.isSingleReplica(settings) ? 1 : brokers.replicationFactor();
+        int replicas = Math.clamp(topic.replicas, fewest, brokers.brokers().size());
         Uuid id = await(admin.createTopics(
                         List.of(new NewTopic(name, topic.partitions.size(), (short) replicas).configs(settings)))
                 .topicId(name));

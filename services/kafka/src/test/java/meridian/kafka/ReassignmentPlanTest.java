@@ -119,4 +119,18 @@ class ReassignmentPlanTest {
         return racks.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> Rack.parse(each.getKey(), each.getValue())));
     }
+
+    @Test
+    void added_replicas_are_spread_and_leaders_stay_in_their_region() {
+        Map<Integer, Site> brokers =
+                Map.of(1, Rack.parse(1, "eu"), 2, Rack.parse(2, "eu"), 3, Rack.parse(3, "us"), 4, Rack.parse(4, "ap"));
+        TopicPartition wanted = new TopicPartition("wanted", 1);
+
+        Map<TopicPartition, List<Integer>> raised = new ReassignmentPlan(
+                        brokers, Map.of(wanted, List.of(1), new TopicPartition("single", 0), List.of(1)))
+                .raised(3, (topic, _) -> topic.equals("wanted"));
+
+        assertThat(raised).containsOnlyKeys(wanted);
+        assertThat(raised.get(wanted)).startsWith(1).containsExactlyInAnyOrder(1, 3, 4);
+    }
 }

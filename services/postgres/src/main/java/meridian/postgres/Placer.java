@@ -10,6 +10,7 @@ import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
+import meridian.cluster.Survival;
 import meridian.component.Formats;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.Spec;
@@ -52,8 +53,12 @@ record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable) {
 
     /** Empty if the nodes do not meet the survival goal. */
     Optional<List<String>> place(Spec spec, List<String> current, Predicate<NodeId> excluded) {
-        return Optional.of(spec.placement().voters(candidates(spec, current, excluded)))
+        List<Site> voters = spec.placement().voters(candidates(spec, current, excluded));
+        // With two replicas, the failure of either would stop commits.
+        boolean staysAlone = spec.survival() == Survival.NODE && current.size() <= 1 && !voters.isEmpty();
+        return Optional.of(voters)
                 .filter(spec.placement()::isMetBy)
+                .or(() -> staysAlone ? Optional.of(voters.subList(0, 1)) : Optional.empty())
                 .map(sites -> sites.stream().map(site -> site.node().name()).toList())
                 .map(nodes -> Set.copyOf(nodes).equals(Set.copyOf(current)) ? current : nodes);
     }

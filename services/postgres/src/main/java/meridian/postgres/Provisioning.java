@@ -133,7 +133,7 @@ record Provisioning(Instances host, Frontend frontend) {
         requireValid(request.name());
         String survive = Objects.requireNonNullElse(
                 request.survive(), defaults.survival().word());
-        Refusal.unless(survive.matches("region|zone|none"), "A database survives region, zone or none.");
+        Refusal.unless(survive.matches("region|zone|node|none"), "A database survives region, zone or none.");
         host.node().diskAlarm().refusal().ifPresent(reason -> Refusal.unless(false, reason + "."));
         Spec spec = new Spec(
                 Objects.requireNonNullElse(request.home(), defaults.home()),

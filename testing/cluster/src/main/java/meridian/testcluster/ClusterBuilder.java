@@ -31,7 +31,7 @@ public final class ClusterBuilder {
 
     private final List<String> regions;
     private final List<Component<?>> components = new ArrayList<>();
-    private String settings = "{}";
+    private final List<String> settings = new ArrayList<>();
     private boolean encrypted;
 
     ClusterBuilder(List<String> regions) {
@@ -48,9 +48,9 @@ public final class ClusterBuilder {
         return this;
     }
 
-    /** Configuration for all nodes, in YAML. It overrides the defaults and the assigned ports. */
+    /** Configuration for all nodes, in YAML. It overrides the defaults, the assigned ports and earlier settings. */
     public ClusterBuilder settings(String yaml) {
-        settings = yaml;
+        settings.add(yaml);
         return this;
     }
 
@@ -104,7 +104,9 @@ public final class ClusterBuilder {
                     .put("region", regions.get(node))
                     .put("data", id(node));
             assignPorts(file, components, firstClientPort + node);
-            file = TestCluster.YAML.readerForUpdating(file).readValue(settings);
+            for (String yaml : settings) {
+                file = TestCluster.YAML.readerForUpdating(file).readValue(yaml);
+            }
             addMember(members, file);
             files.add(file);
         }

@@ -20,10 +20,14 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.backup.BackupComponent;
 import meridian.base.Machine;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.FaultTolerance;
+import meridian.component.Impact;
 import meridian.component.NodeReport;
+import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Contract tests for every component with a port. A component extends this class in its own module and supplies a
@@ -90,6 +95,11 @@ public abstract class ComponentContract {
     /** For all nodes, in YAML. */
     protected String settings() {
         return "{}";
+    }
+
+    /** Whether a backup has what clients have written. */
+    protected boolean isBackedUp() {
+        return true;
     }
 
     /** Whether the node has a replica of the newest value. */
@@ -166,16 +176,23 @@ public abstract class ComponentContract {
         }
     }
 
-    @BeforeAll
-    protected void start() {
+    private ClusterBuilder nodes(int count) {
         boolean isRequired =
                 ClusterCommands.REQUIRED.stream().anyMatch(component().getClass()::isInstance);
-        cluster = TestCluster.ofSize(3)
+        return TestCluster.ofSize(count)
                 .with(ClusterCommands.REQUIRED)
                 .with(dependencies())
                 .with(isRequired ? List.of() : List.of(component()))
-                .settings(settings())
-                .start();
+                .settings(settings());
+    }
+
+    @BeforeAll
+    protected void start() {
+        startAndWrite(nodes(3));
+    }
+
+    private void startAndWrite(ClusterBuilder nodes) {
+        cluster = nodes.start();
         prepare(commands());
         try (Client client = connect(port(0), Optional.empty())) {
             IntStream.range(0, VALUES).forEach(i -> write(client, "key" + i));
@@ -285,19 +302,83 @@ public abstract class ComponentContract {
 
     @Test
     @Tag("long")
-    @Order(Integer.MAX_VALUE)
+    @Order(Integer.MAX_VALUE - 1)
     protected void replacing_all_members_loses_nothing() {
         IntStream.range(0, 3).forEach(_ -> cluster().add());
-        for (int node = 0; node < 3; node++) {
-            String command = "member remove n" + (node + 1) + " --endpoints 127.0.0.1:"
-                    + cluster().port(3, "client");
-            cluster().remove(node, () -> commands().done(command));
-        }
+        IntStream.range(0, 3).forEach(node -> remove(node, 3));
         awaitReplication();
         assertNothingIsLost(3);
 
         cluster().stop(3);
         await(true, () -> tryWrite(4, "afterwards"));
         assertNothingIsLost(5);
+    }
+
+    private void remove(int node, int through) {
+        String command = "member remove n" + (node + 1) + " --endpoints 127.0.0.1:"
+                + cluster().port(through, "client");
+        cluster().remove(node, () -> commands().done(command));
+    }
+
+    /** It replaces the shared cluster with one that grows from one node to three and five, shrinks to three, and is restored. */
+    @Test
+    @Tag("long")
+    @Timeout(1200)
+    @Order(Integer.MAX_VALUE)
+    protected void the_status_is_true_throughout_the_life_of_a_cluster(@TempDir Path backups) {
+        stop();
+        written.clear();
+        startAndWrite(
+                nodes(1).with(new BackupComponent()).settings("backup: {to: {url: '" + backups + "'}, every: 0s}"));
+        assertThat(predictedImpact(0)).isEqualTo(Impact.Availability.STOPS);
+        for (int size : List.of(3, 5)) {
+            cluster().add();
+            cluster().add();
+            assertSurvivesAsPredicted(0, size - 1);
+        }
+        remove(0, 2);
+        remove(1, 2);
+        assertSurvivesAsPredicted(2, 3);
+        commands().done("backup now");
+        stop();
+        restore(backups);
+        assertSurvivesAsPredicted(0, 1);
+    }
+
+    private Impact.Availability predictedImpact(int node) {
+        FaultTolerance.Survey survey = cluster().node(node).use(FaultTolerance.Survey.class);
+        return await(
+                "a complete survey",
+                () -> survey.take().join().nodes().getOrDefault("n" + (node + 1), Impact.Availability.UNKNOWN),
+                impact -> impact != Impact.Availability.UNKNOWN);
+    }
+
+    private void assertSurvivesAsPredicted(int failing, int other) {
+        awaitReplication();
+        assertThat(predictedImpact(failing))
+                .as("the predicted impact, once the status is ready")
+                .isEqualTo(Impact.Availability.CONTINUES);
+        cluster().stop(failing);
+        await(true, () -> tryWrite(other, "without-" + failing + "-" + other));
+        assertNothingIsLost(other);
+        cluster().start();
+        awaitReplication();
+    }
+
+    private void restore(Path backups) {
+        cluster = nodes(3).with(new BackupComponent()).start();
+        cluster().stop();
+        String name = commands().done("backup list " + backups).strip();
+        for (int node = 0; node < 3; node++) {
+            Machine.disk().delete(cluster().dataFolder(node));
+            commands()
+                    .done("backup restore " + backups + " --name " + name + " --config "
+                            + cluster().configFile(node));
+        }
+        if (!isBackedUp()) {
+            written.clear();
+        }
+        cluster().start();
+        awaitReplication();
     }
 }

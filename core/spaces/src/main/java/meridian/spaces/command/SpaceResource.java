@@ -110,7 +110,7 @@ public final class SpaceResource implements ResourceType<SpaceResource.Spec> {
         return new Spec(
                 space.hasPaxos() ? "paxos" : "raft",
                 space.getConfiguredHome(),
-                space.getSurvive(),
+                context.declaredSurvival(space.getSurvive()),
                 space.getSharded(),
                 space.getReadLeases(),
                 space.getBasePort());

@@ -2,6 +2,8 @@ package meridian.kafka.command;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Poll;
@@ -65,7 +67,9 @@ abstract class AdminCommand implements Callable<Integer> {
         NewTopic probe = new NewTopic(topic.name(), topic.numPartitions(), (short) 1);
         int partitions = KafkaOptions.get(create(admin, List.of(probe), new CreateTopicsOptions().validateOnly(true))
                 .numPartitions(topic.name()));
-        return new NewTopic(topic.name(), HomeAssignment.assign(admin, placement, partitions)).configs(topic.configs());
+        return new NewTopic(topic.name(), HomeAssignment.assign(admin, placement, partitions))
+                .configs(HomeAssignment.settings(
+                        placement.survival(), Objects.requireNonNullElse(topic.configs(), Map.of())));
     }
 
     final void create(Admin admin, List<NewTopic> topics) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.command.Failure;
 import meridian.kafka.Rack;
+import meridian.kafka.ReplicationFactor;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 
@@ -33,8 +35,20 @@ record HomeAssignment(String home, List<Node> brokers) {
             throw new Failure("Too few brokers are running for its placement.");
         }
         HomeAssignment spread = new HomeAssignment(placement.home(), brokers);
-        return (placement.survival() == Survival.REGION ? spread : spread.onlyAtHome())
-                .replicas(partitions, placement.survival() == Survival.NONE ? 1 : VoterPlacement.DOMAINS);
+        return switch (placement.survival()) {
+            case NONE -> spread.onlyAtHome().replicas(partitions, 1);
+            case NODE -> spread.replicas(partitions, Math.min(brokers.size(), VoterPlacement.DOMAINS));
+            case ZONE -> spread.onlyAtHome().replicas(partitions, VoterPlacement.DOMAINS);
+            case REGION -> spread.replicas(partitions, VoterPlacement.DOMAINS);
+        };
+    }
+
+    /** Adds the setting by which a topic that survives nothing keeps its one replica when the cluster grows. */
+    static Map<String, String> settings(Survival survival, Map<String, String> given) {
+        Map<String, String> all =
+                new TreeMap<>(survival == Survival.NONE ? ReplicationFactor.SINGLE_REPLICA : Map.of());
+        all.putAll(given);
+        return all;
     }
 
     /**

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
@@ -36,7 +37,13 @@ import org.apache.kafka.common.config.ConfigResource;
 public final class TopicResource implements ResourceType<TopicResource.Spec> {
 
     /** @param home empty if the preferred leaders are in several regions */
-    public record Spec(String home, String survive, int partitions, Map<String, String> settings) {}
+    public record Spec(String home, String survive, int partitions, Map<String, String> settings) {
+        public Spec {
+            // The setting that the goal implies is neither compared nor exported.
+            settings = new TreeMap<>(settings);
+            HomeAssignment.settings(Survival.parse(survive), Map.of()).forEach(settings::remove);
+        }
+    }
 
     @Override
     public FileSection section() {
@@ -134,7 +141,8 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
     public void check(ApplyContext context, String name, Optional<Spec> current, Spec wanted) {
         try (Admin admin = admin(context)) {
             if (current.isEmpty()) {
-                NewTopic topic = new NewTopic(name, assignment(admin, wanted)).configs(wanted.settings);
+                NewTopic topic = new NewTopic(name, assignment(admin, wanted))
+                        .configs(HomeAssignment.settings(Survival.parse(wanted.survive), wanted.settings));
                 KafkaOptions.get(admin.createTopics(List.of(topic), new CreateTopicsOptions().validateOnly(true))
                         .all());
             } else {
@@ -153,8 +161,8 @@ public final class TopicResource implements ResourceType<TopicResource.Spec> {
     public void apply(ApplyContext context, String name, Optional<Spec> current, Spec wanted) {
         try (Admin admin = admin(context)) {
             if (current.isEmpty()) {
-                KafkaOptions.get(admin.createTopics(
-                                List.of(new NewTopic(name, assignment(admin, wanted)).configs(wanted.settings)))
+                KafkaOptions.get(admin.createTopics(List.of(new NewTopic(name, assignment(admin, wanted))
+                                .configs(HomeAssignment.settings(Survival.parse(wanted.survive), wanted.settings))))
                         .all());
             } else {
                 update(admin, name, current.get(), wanted);

@@ -59,7 +59,7 @@ public final class DatabaseResource implements ResourceType<DatabaseResource.Spe
     @Override
     public Spec get(ApplyContext context, String name) {
         SqlApi.Status status = SqlApi.STATUS.send(context.cluster(), name);
-        return new Spec(status.home(), status.survive());
+        return new Spec(status.home(), context.declaredSurvival(status.survive()));
     }
 
     @Override

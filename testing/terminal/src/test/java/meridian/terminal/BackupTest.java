@@ -1,4 +1,4 @@
-package meridian.backup;
+package meridian.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,9 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.access.Caller;
+import meridian.backup.BackupApi;
+import meridian.backup.BackupComponent;
 import meridian.base.Machine;
 import meridian.component.Operations;
-import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
