@@ -66,6 +66,9 @@ public interface RunningComponent extends AutoCloseable {
         return Map.of();
     }
 
+    /** Called on all components before the first one is closed. It must not block. */
+    default void stopping() {}
+
     /** Stops serving, then shuts down. Called once, even if the node did not finish starting. */
     @Override
     void close();

@@ -411,6 +411,7 @@ public final class Node implements AutoCloseable {
     /** Closes all resources in reverse order. A failure to close one does not affect the others. */
     @Override
     public void close() {
+        running.values().forEach(RunningComponent::stopping);
         while (!opened.isEmpty()) {
             AutoCloseable part = opened.pop();
             try {

@@ -57,6 +57,10 @@ final class Controller {
         failover.trigger();
     }
 
+    void stop() {
+        failover.cancel();
+    }
+
     private void run(long leaderTerm) {
         if (term != leaderTerm) {
             term = leaderTerm;
@@ -81,6 +85,9 @@ final class Controller {
     }
 
     private Database coordinate(Database database, Map<String, InstanceStatus> statuses) {
+        if (new Health(database, statuses).awaitsPrimaryAfterRestart()) {
+            return database;
+        }
         Map<String, Report> reports = new TreeMap<>();
         statuses.forEach((node, status) -> reports.put(node, status.report()));
         Topology before = database.topology();

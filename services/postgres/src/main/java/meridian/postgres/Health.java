@@ -17,6 +17,7 @@ import meridian.postgres.failover.Quorum;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Report;
 import meridian.postgres.failover.Topology;
+import meridian.server.Refusal;
 
 /**
  * Describes a database.
@@ -46,6 +47,30 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                 .filter(node -> statuses.containsKey(node)
                         && statuses.get(node).report().is(Report.Role.STANDBY, database.topology()))
                 .toList();
+    }
+
+    /** Refuses a planned change of the primary that would lose logical slots. */
+    void requireSlotsOn(List<String> successors) {
+        List<String> slots = primary().map(found -> found.report().slots()).orElse(List.of());
+        Refusal.unless(
+                slots.isEmpty() || successors.stream().anyMatch(this::hasSlots),
+                "Database " + database.name() + " would lose logical replication slots (" + String.join(", ", slots)
+                        + "). "
+                        + (database.major() < 17
+                                ? "PostgreSQL copies them to standbys only from version 17 on: stop their consumers, and drop them."
+                                : "The new primary has not synchronized them: let their consumers catch up, or drop those that were created without failover."));
+    }
+
+    /** Whether the replicas' nodes have all restarted, and the last primary is not yet ready to be elected again. */
+    boolean awaitsPrimaryAfterRestart() {
+        Replica last = database.topology().lastPrimary();
+        return last != null
+                && statuses.values().stream().allMatch(InstanceStatus::justStarted)
+                && Optional.ofNullable(statuses.get(last.node()))
+                        .map(InstanceStatus::report)
+                        .filter(report ->
+                                !last.equals(report.replica()) || report.is(Report.Role.FENCED, database.topology()))
+                        .isEmpty();
     }
 
     boolean hasSlots(String node) {

@@ -45,6 +45,9 @@ final class Instance implements AutoCloseable {
     private static final Duration REWIND_SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
     private static final int CRASHES_BEFORE_CLONE = 3;
 
+    /** After a restart of all nodes, the standbys wait this long for the last primary. */
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
+
     private final Instances host;
     private final NodeContext node;
     private final Site site;
@@ -54,6 +57,8 @@ final class Instance implements AutoCloseable {
     private final Maintenance maintenance;
     private final AtomicBoolean restartRequested = new AtomicBoolean();
     private final Job job;
+    private final long createdNanos;
+    private volatile boolean served;
 
     private volatile Database database;
     private volatile Published published;
@@ -84,6 +89,7 @@ final class Instance implements AutoCloseable {
     Instance(Instances host, Database database, DataDirectory data) {
         this.host = host;
         this.node = host.node();
+        this.createdNanos = node.ports().ticker().nanos();
         this.site = node.cluster().self();
         this.database = database;
         this.data = data;
@@ -143,7 +149,8 @@ final class Instance implements AutoCloseable {
                 maintenance.error(),
                 starts.get(),
                 lag().map(Duration::toMillis).orElse(null),
-                maintenance.archiveDelay().toMillis());
+                maintenance.archiveDelay().toMillis(),
+                !served && node.ports().ticker().since(createdNanos).compareTo(RESTART_TIMEOUT) < 0);
     }
 
     private Published unavailable(String activity) {
@@ -377,6 +384,7 @@ final class Instance implements AutoCloseable {
     private void publishServing(Report report, String activity) {
         error = "";
         crashes = 0;
+        served = true;
         publish(report, activity);
     }
 

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param activity such as {@code primary} or {@code cloning}
  * @param starts how often the node has started its server
  * @param lagMillis of a standby
+ * @param justStarted whether its node started a short time ago, and it has not served since
  */
 public record InstanceStatus(
         Report report,
@@ -17,4 +18,5 @@ public record InstanceStatus(
         String backupError,
         long starts,
         @Nullable Long lagMillis,
-        long archiveDelayMillis) {}
+        long archiveDelayMillis,
+        boolean justStarted) {}

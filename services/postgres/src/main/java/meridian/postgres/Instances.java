@@ -78,7 +78,14 @@ final class Instances implements AutoCloseable {
         errors.forEach((id, error) -> all.put(
                 id,
                 new InstanceStatus(
-                        new Report(null, 0, Report.Role.STARTING, Position.UNKNOWN), "failed", error, "", 0, null, 0)));
+                        new Report(null, 0, Report.Role.STARTING, Position.UNKNOWN),
+                        "failed",
+                        error,
+                        "",
+                        0,
+                        null,
+                        0,
+                        false)));
         running.forEach((id, instance) -> all.put(id, instance.status()));
         return all;
     }

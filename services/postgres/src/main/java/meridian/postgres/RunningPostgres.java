@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Job;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
@@ -208,6 +210,17 @@ final class RunningPostgres implements RunningComponent {
         if (surveyed.isEmpty()) {
             return new ComponentStatus(ComponentStatus.State.STARTING, details.listen + ": waiting for the store");
         }
+        long growing = instances.catalog().all().stream()
+                .filter(each -> each.spec().survival() == Survival.NODE
+                        && !each.topology().isNew()
+                        && each.topology().recorded().voters().size() < VoterPlacement.DOMAINS)
+                .count();
+        if (growing > 0 && node.cluster().members().size() >= VoterPlacement.DOMAINS) {
+            return new ComponentStatus(
+                    ComponentStatus.State.DEGRADED,
+                    details.listen + ": " + Formats.count(growing, "database")
+                            + " with fewer than three replicas; each needs three nodes with its version of PostgreSQL");
+        }
         SqlApi.State worst = surveyed.get().stream()
                 .map(Health::state)
                 .max(Comparator.naturalOrder())
@@ -229,6 +242,11 @@ final class RunningPostgres implements RunningComponent {
     /** Only the member itself objects: one that is down has nothing to hand over, and has to be removable. */
     @Override
     public void requireRemovable(NodeId member) {
+        hostedOn(member)
+                .filter(database -> member.equals(node.links().self())
+                        && database.topology().isPrimaryOn(member.name()))
+                .forEach(database ->
+                        new Health(database, instances.peers().survey(database)).requireSlotsOn(database.hosts()));
         hostedOn(member)
                 .filter(_ -> member.equals(node.links().self()))
                 .forEach(database -> Refusal.unless(
@@ -268,6 +286,12 @@ final class RunningPostgres implements RunningComponent {
     @Override
     public Map<String, AdminHandler> pages() {
         return api.pages();
+    }
+
+    /** When all nodes stop together, the primary may be the first. That must not cause a failover. */
+    @Override
+    public void stopping() {
+        controller.ifPresent(Controller::stop);
     }
 
     @Override

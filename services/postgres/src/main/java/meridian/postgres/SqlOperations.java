@@ -165,6 +165,9 @@ final class SqlOperations {
                                             catalog.all(),
                                             host.peers().versions().getOrDefault(database.major(), Set.of()))
                                     .require(spec, database.nodes()));
+            if (!spec.home().equals(database.spec().home())) {
+                provisioning.health(change.name()).requireSlotsOn(database.nodes());
+            }
             if (!change.parameters().isEmpty()) {
                 Collection<String> objections = host.peers().check(next);
                 Refusal.unless(!objections.isEmpty(), "No replica could check the parameters.");
@@ -219,11 +222,8 @@ final class SqlOperations {
                         voter -> voter.region().equals(database.spec().home())))
                 .orElseThrow(() -> new Refusal("There is no standby that has caught up"
                         + (target.node() == null ? "." : " on " + target.node() + ".")));
-        Refusal.unless(
-                Poll.until(
-                        SLOTS_TIMEOUT, () -> provisioning.health(target.name()).hasSlots(successor.node())),
-                successor.node()
-                        + " has not synchronized all logical replication slots: let their consumers catch up, or drop them.");
+        Poll.until(SLOTS_TIMEOUT, () -> provisioning.health(target.name()).hasSlots(successor.node()));
+        provisioning.health(target.name()).requireSlotsOn(List.of(successor.node()));
         return replace(
                 database,
                 database.with(database.spec().withHome(successor.region()), database.nodes())

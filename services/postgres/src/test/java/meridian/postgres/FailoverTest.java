@@ -86,6 +86,23 @@ class FailoverTest {
     }
 
     @Test
+    void a_logical_slot_prevents_a_planned_change_of_the_primary_and_survives_a_restart() {
+        shop.asSuperuser(primary, false, "SELECT pg_create_logical_replication_slot('feed', 'pgoutput')");
+        try {
+            commands.until("sql show shop", "slots not synchronized");
+            assertThat(commands.fails("sql switchover shop")).contains("would lose logical replication slots (feed)");
+            assertThat(commands.fails("member remove n" + (primary + 1))).contains("(feed)");
+
+            shop.cluster.stop();
+            shop.cluster.start();
+
+            assertThat(shop.ready()).isEqualTo(primary);
+        } finally {
+            shop.asSuperuser(primary, false, "SELECT pg_drop_replication_slot('feed')");
+        }
+    }
+
+    @Test
     void a_switchover_closes_connections_and_moves_the_home() throws SQLException {
         try (Connection old = shop.open(standby)) {
             assertThat(commands.done("sql switchover shop --to n" + (standby + 1)))

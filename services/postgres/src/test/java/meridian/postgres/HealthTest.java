@@ -68,12 +68,12 @@ class HealthTest {
 
     private void primary(long epoch, String... caughtUp) {
         Report report = new Report(replica("n1"), epoch, Report.Role.PRIMARY, END, 3, List.of(caughtUp), List.of());
-        statuses.put("n1", new InstanceStatus(report, "primary", "", "", 1, null, 0));
+        statuses.put("n1", new InstanceStatus(report, "primary", "", "", 1, null, 0, false));
     }
 
     private void standby(Replica replica, String error) {
         Report report = new Report(replica, 5, Report.Role.STANDBY, END);
-        statuses.put(replica.node(), new InstanceStatus(report, "standby", error, "", 1, 0L, 0));
+        statuses.put(replica.node(), new InstanceStatus(report, "standby", error, "", 1, 0L, 0, false));
     }
 
     private String summary() {

@@ -75,6 +75,8 @@ public record Coordinator(
                 .max(Comparator.<Replica, Position>comparing(
                                 replica -> reportOf(replica).position())
                         .thenComparing(replica -> replica.node().equals(topology.successor()))
+                        // Only it is sure to have all logical slots.
+                        .thenComparing(replica -> replica.equals(topology.lastPrimary()))
                         .thenComparingInt(this::suitability))
                 .orElseThrow();
         return topology.withPrimary(best, survival);
@@ -107,7 +109,7 @@ public record Coordinator(
                 .filter(_ -> topology.successor().isEmpty()
                         && (isPlaced(primary) ? failback : caughtUp.size() == nodes.size()))
                 .filter(replica -> suitability(replica) > suitability(primary))
-                .filter(replica -> !isPlaced(primary) || reportOf(replica).hasSlotsOf(report))
+                .filter(replica -> reportOf(replica).hasSlotsOf(report))
                 .max(Comparator.comparingInt(this::suitability))
                 .map(replica -> topology.withSuccessor(replica.node()))
                 .orElse(topology);

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param replica null while it has no data
  * @param confirmed from a primary: the version of a target that it uses, and of which a quorum has all earlier commits
  * @param caughtUp from a primary: the ids of the standbys that stream its newest WAL
- * @param slots the logical replication slots that are meant to survive a failover; from a standby, those that would
+ * @param slots the logical replication slots; from a standby, those that would survive its promotion
  */
 public record Report(
         @Nullable Replica replica,

@@ -95,7 +95,7 @@ public final class Primary {
                 new Position(epoch, flushed()),
                 confirmed,
                 streaming,
-                server.failoverSlots(database));
+                server.logicalSlots(database));
     }
 
     private Map<String, String> parameters(Database database, List<String> streaming) {

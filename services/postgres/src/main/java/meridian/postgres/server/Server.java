@@ -151,11 +151,13 @@ public final class Server implements Supervisor.Program {
         }
     }
 
-    List<String> failoverSlots(Database database) {
-        return database.major() < 17
-                ? List.of()
-                : sql.values(
-                        "SELECT slot_name FROM pg_replication_slots WHERE failover AND NOT temporary AND invalidation_reason IS NULL");
+    /** The usable logical slots. A standby has only those that PostgreSQL 17 or newer has synchronized. */
+    List<String> logicalSlots(Database database) {
+        return sql.values(
+                "SELECT slot_name FROM pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary AND "
+                        + (database.major() < 17
+                                ? "NOT pg_is_in_recovery() AND wal_status <> 'lost'"
+                                : "(synced OR NOT pg_is_in_recovery()) AND invalidation_reason IS NULL"));
     }
 
     SqlSession sql() {

@@ -167,7 +167,7 @@ public final class Standby {
                     Position position = new Position(Long.parseLong(row.get(0)), Position.parseLsn(row.get(1)));
                     measure(position.lsn(), new Sample(Position.parseLsn(row.get(2)), ticker.nanos()));
                     return new Report(
-                            self, epoch, Report.Role.STANDBY, position, 0, List.of(), server.failoverSlots(database));
+                            self, epoch, Report.Role.STANDBY, position, 0, List.of(), server.logicalSlots(database));
                 })
                 .orElse(waiting);
     }
