@@ -45,6 +45,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is running but has no leader"
           description: "The others have one. Look at the network between {{ $labels.instance }} and them, and at its log for refused certificates."
+      - alert: MeridianReplicaDiverged
+        expr: meridian_replicas_diverged > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "A replica on {{ $labels.instance }} differed from the others"
+          description: "It is rebuilt if a majority agrees. Run meridian doctor, and check the machine's memory and disk."
       - alert: MeridianSpaceWithoutLeader
         expr: meridian_spaces_leaderless > 0
         for: 1m

@@ -110,6 +110,16 @@ tests:
         eval_time: 35m
         exp_samples: [{labels: '{alertname="MeridianSpaceWithoutLeader"}', value: 1}]
 
+  - name: a replica has diverged
+    interval: 1m
+    input_series:
+      - {series: 'meridian_replicas_diverged{cluster="c", instance="n1"}', values: '0x30 1x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="MeridianReplicaDiverged"}', value: 1}]
+
   - name: leaders change every other minute
     interval: 1m
     input_series:

@@ -27,6 +27,7 @@ import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Persistence;
 import meridian.cache.region.Regions;
 import meridian.component.Component;
+import meridian.component.ReplicaVerifier;
 import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
@@ -318,9 +319,9 @@ class NodeConfigTest {
                   silence-max: 5s
                   event-loops: 2
                 links: {shaping-allowed: true}
-                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB}
+                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB, verify-every: 7m, verify-rate: 3MiB}
                 tracing: {endpoint: "http://10.0.0.7:4318", sample-ratio: 0.5}
-                backup: {to: {url: /mnt/backups}, every: 1h, keep: 3, full-every: 168h, rate: 1MiB}
+                backup: {to: {url: /mnt/backups}, every: 1h, keep: 3, full-every: 168h, verify-every: 48h, rate: 1MiB}
                 console: {enabled: false, history-step: 20s, places: {lab: "52.5, -13.4"}}
                 log: {level: debug, file-max: 1MiB, files-kept: 2}
                 """;
@@ -414,7 +415,8 @@ class NodeConfigTest {
                                         Duration.ofSeconds(9),
                                         Duration.ofHours(5),
                                         9,
-                                        7 << 20),
+                                        7 << 20,
+                                        new ReplicaVerifier.Schedule(Duration.ofMinutes(7), 3 << 20)),
                                 new EtcdConfig(
                                         new PortConfig(Address.parse("10.0.0.2:2379"), tls("d.pem", "e.pem", "f.pem")),
                                         true,
@@ -536,6 +538,7 @@ class NodeConfigTest {
                                         Duration.ofHours(1),
                                         3,
                                         Duration.ofDays(7),
+                                        Duration.ofDays(2),
                                         1 << 20),
                                 new ConsoleConfig(
                                         false,

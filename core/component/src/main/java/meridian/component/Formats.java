@@ -1,6 +1,8 @@
 package meridian.component;
 
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 
@@ -56,5 +58,17 @@ public final class Formats {
         return names.size() < 2
                 ? String.join("", names)
                 : String.join(", ", names.subList(0, names.size() - 1)) + last + names.getLast();
+    }
+
+    /** @param unixMillis 0 for never */
+    public static String verified(long unixMillis) {
+        return unixMillis == 0 ? "not verified yet" : "verified " + minute(unixMillis);
+    }
+
+    public static String minute(long unixMillis) {
+        return Instant.ofEpochMilli(unixMillis)
+                .truncatedTo(ChronoUnit.MINUTES)
+                .toString()
+                .replace(":00Z", "Z");
     }
 }

@@ -11,10 +11,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.base.Timestamp;
+import meridian.base.Verdict;
 
 /** Reads and changes registers. Changes of one key wait for each other, and all that wait share the next proposal. */
 public final class Proposer {
@@ -58,6 +60,9 @@ public final class Proposer {
 
     /** @param rest the remaining range */
     public record Page(List<Bytes> keys, Optional<KeyRange> rest) {}
+
+    /** @param bytes of the key and its value */
+    public record Verified(Verdict verdict, int bytes) {}
 
     private record Waiter(Change change, Consumer<Outcome<Change.Applied>> then) {}
 
@@ -103,6 +108,24 @@ public final class Proposer {
                                         key,
                                         Change.IDENTITY,
                                         outcome -> then.accept(outcome.map(Change.Applied::after)))));
+    }
+
+    /** Compares the acceptors of a key. If a majority contradicts one of them, all accept the majority's value again. */
+    public void verify(Bytes key, Consumer<Outcome<Verified>> then) {
+        rounds.run(world.configuration(), new Request.Read(key), Round::hasAll, round -> {
+            if (!round.hasAll()) {
+                then.accept(noQuorum());
+                return;
+            }
+            Verified result = new Verified(
+                    round.verdict(),
+                    key.length() + round.newest().content().value().length());
+            if (result.verdict.differing().stream().anyMatch(result.verdict::outvotes)) {
+                change(key, Change.IDENTITY, outcome -> then.accept(outcome.map(_ -> result)));
+            } else {
+                then.accept(Outcome.applied(result));
+            }
+        });
     }
 
     /** The first keys of a range that may be present. No present key is omitted. */
@@ -202,7 +225,7 @@ public final class Proposer {
             Ballot ballot = new Ballot(
                     configuration.epoch(), Math.max(bid(), highest.max(floor).time() + OUTBID * (1 + conflicts)), id);
             highest = ballot;
-            request(new Request.Prepare(key, ballot), round -> apply(ballot, round.newest()));
+            request(new Request.Prepare(key, ballot), Round::isConclusive, round -> apply(ballot, round.newest()));
         }
 
         private void apply(Ballot ballot, RegisterState state) {
@@ -240,7 +263,7 @@ public final class Proposer {
 
         private void accept(Ballot ballot, RegisterState state, List<Change.Applied> results) {
             highest = ballot.next();
-            request(new Request.Accept(key, ballot, state, ballot.next()), _ -> {
+            request(new Request.Accept(key, ballot, state, ballot.next()), Round::hasQuorum, _ -> {
                 promises.keep(
                         key,
                         new Promises.Promise(
@@ -252,10 +275,10 @@ public final class Proposer {
             });
         }
 
-        private void request(Request request, Consumer<Round> granted) {
+        private void request(Request request, Predicate<Round> enough, Consumer<Round> granted) {
             roundCount++;
-            rounds.run(configuration, request, Round::hasQuorum, round -> {
-                if (round.hasQuorum()) {
+            rounds.run(configuration, request, enough, round -> {
+                if (enough.test(round)) {
                     granted.accept(round);
                 } else if (world.since(begin).compareTo(limits.timeout()) >= 0) {
                     end(attempts.isEmpty() ? noQuorum() : Outcome.unknown(NO_QUORUM));

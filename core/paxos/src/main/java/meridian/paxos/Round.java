@@ -2,11 +2,13 @@ package meridian.paxos;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.base.Verdict;
 import org.jspecify.annotations.Nullable;
 
 /** One request to all acceptors, and their responses so far. */
@@ -61,6 +63,7 @@ final class Round {
     RegisterState newest() {
         return responses(Response.Found.class)
                 .max(Comparator.comparing(Response.Found::accepted)
+                        .thenComparingLong(this::copiesOf)
                         .thenComparing(found -> found.state().since()))
                 .orElseThrow()
                 .state();
@@ -69,9 +72,48 @@ final class Round {
     /** The content that a quorum has accepted at one ballot, or that is absent on a quorum. */
     Optional<Content> agreed() {
         return responses(Response.Found.class)
-                .filter(one -> configuration.isQuorum(each -> granted.get(each) instanceof Response.Found other
-                        && other.accepted().equals(one.accepted())))
+                .filter(one -> configuration.isQuorum(
+                        each -> granted.get(each) instanceof Response.Found other && isSame(one, other)))
                 .findFirst()
                 .map(found -> found.state().content());
+    }
+
+    private static boolean isSame(Response.Found one, Response.Found other) {
+        return one.accepted().equals(other.accepted())
+                && one.state().content().equals(other.state().content());
+    }
+
+    private long copiesOf(Response.Found one) {
+        return responses(Response.Found.class)
+                .filter(other -> isSame(one, other))
+                .count();
+    }
+
+    /** A ballot has one value. If acceptors report several, one of them is corrupt, and only a further response shows which. */
+    boolean isConclusive() {
+        return hasQuorum() && (hasAll() || !isContradictory() || agreed().isPresent());
+    }
+
+    private boolean isContradictory() {
+        return responses(Response.Found.class)
+                .anyMatch(one -> responses(Response.Found.class)
+                        .anyMatch(other -> one.accepted().equals(other.accepted()) && !isSame(one, other)));
+    }
+
+    /** Compares the acceptors that have the highest ballot. The others are only behind. */
+    Verdict verdict() {
+        Ballot highest =
+                responses(Response.Found.class).map(Response.Found::accepted).reduce(Ballot.NONE, Ballot::max);
+        Map<String, Content> contents = new HashMap<>();
+        granted.forEach((acceptor, response) -> {
+            if (response instanceof Response.Found found && found.accepted().equals(highest)) {
+                contents.put(acceptor.node().name(), found.state().content());
+            }
+        });
+        return Verdict.of(
+                contents,
+                configuration.acceptors().stream()
+                        .map(each -> each.node().name())
+                        .toList());
     }
 }

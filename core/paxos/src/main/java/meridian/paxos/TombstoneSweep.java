@@ -66,8 +66,8 @@ public final class TombstoneSweep {
                 configuration.epoch(),
                 Math.max(now, Math.max(outbid, key.promised().time()) + 1),
                 id);
-        rounds.run(configuration, new Request.Prepare(key.key(), ballot), Round::hasQuorum, promised -> {
-            if (!promised.hasQuorum()) {
+        rounds.run(configuration, new Request.Prepare(key.key(), ballot), Round::isConclusive, promised -> {
+            if (!promised.isConclusive()) {
                 promised.conflict()
                         .ifPresent(conflict ->
                                 outbid = Math.max(outbid, conflict.promised().time()));

@@ -4,22 +4,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.base.Outcome;
 import meridian.paxos.SimulatedCluster.Ask;
 import meridian.paxos.SimulatedCluster.Ask.Kind;
 import meridian.testkit.Simulation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The schedules that break the naive form of the protocol. Each is run with and without its bug. Acceptors are 0, 1 and
  * 2.
  */
 class SchedulesTest {
+    private static final Bytes KEY = Bytes.utf8("k");
+
     private static void check(Mistake mistake, Consumer<Script> schedule) {
         Script right = new Script(Mistake.NONE);
         schedule.accept(right);
@@ -47,6 +53,61 @@ class SchedulesTest {
             script.request(3, Kind.PUT, "new");
             script.readWithout(3);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void an_altered_value_is_not_read(int acceptor) {
+        Script script = withAlteredValue(acceptor);
+        script.request(3, Kind.GET, "");
+        script.cluster.nodes.get(3).proposer.change(KEY, Change.IDENTITY, _ -> {});
+        script.cluster.simulation.runUntilQuiet();
+        script.readWithout(0);
+
+        script.cluster.requireLinearizable();
+    }
+
+    @Test
+    void an_altered_value_is_found_and_repaired() {
+        Script script = withAlteredValue(0);
+        List<Outcome<List<String>>> differing = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            script.cluster
+                    .nodes
+                    .get(3)
+                    .proposer
+                    .verify(
+                            KEY,
+                            outcome -> differing.add(
+                                    outcome.map(result -> result.verdict().differing())));
+            script.cluster.simulation.runUntilQuiet();
+        }
+        script.readWithout(1);
+
+        assertThat(differing)
+                .isEqualTo(List.of(
+                        Outcome.applied(List.of(
+                                script.cluster.nodes.getFirst().id().node().name())),
+                        Outcome.applied(List.of())));
+        script.cluster.requireLinearizable();
+    }
+
+    private static Script withAlteredValue(int acceptor) {
+        Script script = new Script(Mistake.NONE);
+        script.reach((_, _) -> true);
+        script.request(4, Kind.PUT, "right");
+        AcceptorStorage storage = script.cluster.nodes.get(acceptor).storage;
+        Register stored = storage.get(KEY).orElseThrow();
+        Content wrong =
+                Content.ABSENT.put(Bytes.utf8("wrong"), stored.state().content().modRevision());
+        storage.put(
+                KEY,
+                new Register(
+                        stored.promised(),
+                        stored.accepted(),
+                        new RegisterState(
+                                wrong, stored.state().writes(), stored.state().since())));
+        return script;
     }
 
     @Test

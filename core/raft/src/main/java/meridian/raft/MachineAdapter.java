@@ -52,6 +52,7 @@ final class MachineAdapter extends BaseStateMachine {
     private final AppliedIndex applied;
     private final SnapshotFetch fetch;
     private final RaftEvents events;
+    private final StateRebuild rebuild;
     private final ExecutorService persister = OnDemandThread.named("raft-persist");
     private final AtomicBoolean persisting = new AtomicBoolean();
     private final AtomicLong bytesUnpersisted = new AtomicLong();
@@ -77,6 +78,7 @@ final class MachineAdapter extends BaseStateMachine {
         this.applied = applied;
         this.fetch = fetch;
         this.events = events;
+        this.rebuild = new StateRebuild(machine, disk, config.folder().resolve("rebuild"));
     }
 
     @Override
@@ -111,7 +113,7 @@ final class MachineAdapter extends BaseStateMachine {
         LogEntryProto logEntry = transaction.getLogEntry();
         Position position = new Position(logEntry.getTerm(), logEntry.getIndex());
         try {
-            apply(transaction, logEntry, position);
+            rebuild.guard(() -> apply(transaction, logEntry, position));
         } catch (RuntimeException | Error e) {
             events.failed("entry " + position.index() + " could not be applied", e);
             throw e;
@@ -172,7 +174,7 @@ final class MachineAdapter extends BaseStateMachine {
     public void notifyTermIndexUpdated(long term, long index) {
         super.notifyTermIndexUpdated(term, index);
         Position position = new Position(term, index);
-        machine.skip(position);
+        rebuild.guard(() -> machine.skip(position));
         applied.advance(position);
     }
 
@@ -235,6 +237,10 @@ final class MachineAdapter extends BaseStateMachine {
         return getServer().thenCompose(server -> ((NodeRpc) server.getServerRpc()).written());
     }
 
+    StateRebuild rebuild() {
+        return rebuild;
+    }
+
     Durations applies() {
         return applies;
     }
@@ -260,7 +266,7 @@ final class MachineAdapter extends BaseStateMachine {
         Path folder = received;
         if (folder != null) {
             received = null;
-            machine.install(folder);
+            rebuild.guard(() -> machine.install(folder));
         }
         setLastAppliedTermIndex(termIndex(machine.applied()));
         applied.advance(machine.applied());
@@ -290,6 +296,7 @@ final class MachineAdapter extends BaseStateMachine {
 
     @Override
     public void close() {
+        rebuild.close();
         persister.shutdown();
     }
 

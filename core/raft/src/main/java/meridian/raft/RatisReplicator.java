@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -352,6 +353,11 @@ public final class RatisReplicator implements Replicator {
                         Codec::nodeOutcome,
                         () -> transferFromHere(target))
                 .exceptionally(RatisReplicator::outcomeOf);
+    }
+
+    @Override
+    public void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
+        adapter.rebuild().from(source, transport);
     }
 
     /** Lets the voters' promises expire first, while writes continue. During the transfer writes would wait for that. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import meridian.base.Bytes;
 import meridian.base.Durations;
 import meridian.base.NodeId;
@@ -57,6 +58,14 @@ public interface Replicator extends AutoCloseable {
     CompletableFuture<Outcome<List<Member>>> change(MemberChange change);
 
     CompletableFuture<Outcome<NodeId>> transferLeadership(NodeId target);
+
+    /**
+     * Replaces this member's state with another member's, and keeps its log and its vote. Blocks while the snapshot is fetched. It takes effect
+     * when this member has applied the log up to the snapshot.
+     */
+    default void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
+        throw new UnsupportedOperationException("this log has no snapshots");
+    }
 
     @Override
     void close();

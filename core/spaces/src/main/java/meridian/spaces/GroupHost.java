@@ -104,6 +104,11 @@ final class GroupHost {
         return Optional.ofNullable(ready.get(number));
     }
 
+    /** Of the groups that this node serves. */
+    List<Integer> numbers() {
+        return ready.keySet().stream().sorted().toList();
+    }
+
     Optional<GroupControl> group(int number) {
         return space(number).map(open -> open instanceof RaftSpace raft ? raft.control() : null);
     }

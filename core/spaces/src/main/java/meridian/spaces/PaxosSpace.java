@@ -2,15 +2,24 @@ package meridian.spaces;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
+import meridian.base.Verdict;
 import meridian.component.NodeContext;
+import meridian.component.ReplicaVerifier;
 import meridian.net.GroupTransport;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Change;
@@ -27,6 +36,10 @@ import meridian.store.rocks.RocksRegisters;
 /** Each node has a proposer, and an acceptor that stays empty unless the catalogue names it. */
 final class PaxosSpace implements OpenSpace, Registers {
     private static final int WRITERS_MAX = 16;
+
+    /** For the rate of verification, the round for a key counts as this many bytes. */
+    private static final int ROUND_BYTES = 8 << 10;
+
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
     private final Space space;
@@ -111,6 +124,40 @@ final class PaxosSpace implements OpenSpace, Registers {
     @Override
     public CompletableFuture<Outcome<Proposer.Page>> list(KeyRange range) {
         return thread.request(then -> proposer.list(range, then));
+    }
+
+    boolean isAcceptor() {
+        return self(thread.configuration()).isPresent();
+    }
+
+    /** Compares and repairs all keys. Blocks. Empty if an acceptor is down. */
+    Optional<ReplicaVerifier.Finding> verify(long bytesPerSecond) throws InterruptedException, ExecutionException {
+        Set<String> agreeing = thread.configuration().acceptors().stream()
+                .map(each -> each.node().name())
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> differing = new TreeSet<>();
+        long bytes = 0;
+        for (Optional<KeyRange> rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
+            if (!(list(rest.get()).get() instanceof Outcome.Applied<Proposer.Page>(Proposer.Page page))) {
+                return Optional.empty();
+            }
+            for (Bytes key : page.keys()) {
+                if (!(thread.<Proposer.Verified>request(then -> proposer.verify(key, then))
+                                .get()
+                        instanceof Outcome.Applied<Proposer.Verified>(Proposer.Verified(Verdict verdict, int size)))) {
+                    return Optional.empty();
+                }
+                if (!verdict.differing().isEmpty()) {
+                    differing.addAll(verdict.differing());
+                    agreeing.retainAll(verdict.agreeing());
+                }
+                bytes += ROUND_BYTES + size;
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ROUND_BYTES + size) / bytesPerSecond);
+            }
+            rest = page.rest();
+        }
+        return Optional.of(new ReplicaVerifier.Finding(
+                space.number(), new Verdict(List.copyOf(agreeing), List.copyOf(differing)), bytes));
     }
 
     @Override

@@ -61,7 +61,10 @@ final class RaftSpace implements OpenSpace {
     public NodeState.Progress progress() {
         return new NodeState.Progress(
                 self.incarnation(),
-                control.machine().applied().index(),
+                // It then counts as not ready, and is not made the leader.
+                control.machine().isDiverged()
+                        ? -1
+                        : control.machine().applied().index(),
                 Proposer.Counts.NONE,
                 assigned ? Optional.of(server.report(false, recovery.isStalled())) : Optional.empty());
     }
@@ -90,6 +93,7 @@ final class RaftSpace implements OpenSpace {
         boolean serves =
                 entry.map(group -> knowsUsers(catalogue.spaceOf(group))).orElse(true)
                         && replica.filter(Replica::isStopped).isEmpty()
+                        && !control.machine().isDiverged()
                         && status.members().stream()
                                 .anyMatch(member -> member.isSameAs(self) && (!assigned || !member.learner()));
         context.router().offer(number, Optional.of(server).filter(_ -> serves));

@@ -72,6 +72,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final ProgressPoller census;
     private final SystemGroup first;
     private final GroupHost host;
+    private final SpaceVerifier verifier;
     private final CatalogueChanges changes;
     private final AdminAuth guard;
     private final NodeContext node;
@@ -105,6 +106,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         this.census = new ProgressPoller(node.cluster(), host::progress, SpaceBackup.id(node));
         this.placement = new PlacementJob(host, context);
         this.changes = context.changes();
+        this.verifier = new SpaceVerifier(node, host, context);
         this.guard = new AdminAuth(node);
     }
 
@@ -409,10 +411,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        return overview()
+        return Optional.of(verifier.describe(overview()
                 .status()
                 .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
-                        .filter(_ -> isRestoring()));
+                        .filter(_ -> isRestoring()))
+                .orElse(new ComponentStatus(ComponentStatus.State.READY, DEFAULT))));
     }
 
     @Override

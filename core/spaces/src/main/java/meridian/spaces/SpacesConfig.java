@@ -2,6 +2,7 @@ package meridian.spaces;
 
 import java.time.Duration;
 import meridian.base.Encryption;
+import meridian.component.ReplicaVerifier;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 import meridian.store.rocks.StorageConfig;
@@ -19,7 +20,8 @@ public record SpacesConfig(
         Duration paxosTombstones,
         Duration replaceAfter,
         int replicasMax,
-        long splitSize) {
+        long splitSize,
+        ReplicaVerifier.Schedule verification) {
     private static final long MEMORY_MIN = 4 << 20;
 
     public SpacesConfig {
@@ -66,7 +68,18 @@ public record SpacesConfig(
                         "split-size",
                         Kinds.BYTES,
                         "4GiB",
-                        "A larger shard is split in two. While its space has fewer shards than the cluster has nodes, a sixteenth of this suffices."));
+                        "A larger shard is split in two. While its space has fewer shards than the cluster has nodes, a sixteenth of this suffices."),
+                new ReplicaVerifier.Schedule(
+                        fields.value(
+                                "verify-every",
+                                Kinds.PERIOD_OR_NONE,
+                                "5m",
+                                "The pause between comparisons of the replicas of each space, and of a persistent cache. With much data it is longer, so that they take at most 2 % of the time. 0s: never."),
+                        fields.value(
+                                "verify-rate",
+                                Kinds.BYTES,
+                                "8MiB",
+                                "Bytes per second that a replica reads for a comparison.")));
     }
 
     StorageConfig storage(Encryption encryption) {

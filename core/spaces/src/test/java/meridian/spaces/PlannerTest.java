@@ -22,6 +22,7 @@ import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
+import meridian.component.ReplicaVerifier;
 import meridian.paxos.Proposer;
 import meridian.raft.Member;
 import meridian.store.shard.GroupReport;
@@ -44,7 +45,16 @@ class PlannerTest {
     private final SeededRandomness random = new SeededRandomness(1);
     private final Simulation time = new Simulation(1);
     private final Planner planner = new Planner(
-            new SpacesConfig(15, 16 << 20, Duration.ofSeconds(1), 1, Duration.ZERO, Duration.ZERO, 64, SPLIT_SIZE),
+            new SpacesConfig(
+                    15,
+                    16 << 20,
+                    Duration.ofSeconds(1),
+                    1,
+                    Duration.ZERO,
+                    Duration.ZERO,
+                    64,
+                    SPLIT_SIZE,
+                    ReplicaVerifier.Schedule.NEVER),
             time.ticker());
     private final List<Site> sites = new ArrayList<>();
     private final Set<NodeId> lost = new TreeSet<>();

@@ -14,6 +14,7 @@ import meridian.access.AccessConfig;
 import meridian.base.Environment;
 import meridian.base.Machine;
 import meridian.cluster.Survival;
+import meridian.component.ReplicaVerifier;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.RaftConfig;
 import meridian.store.GroupControl;
@@ -71,7 +72,16 @@ class ReadLeasesTest {
                     new SystemGroup(group, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of, Set::of);
             CatalogueChanges changes = new CatalogueChanges(
                     first,
-                    new SpacesConfig(1, 8 << 20, Duration.ofSeconds(1), 1, Duration.ZERO, Duration.ZERO, 1, 1 << 30));
+                    new SpacesConfig(
+                            1,
+                            8 << 20,
+                            Duration.ofSeconds(1),
+                            1,
+                            Duration.ZERO,
+                            Duration.ZERO,
+                            1,
+                            1 << 30,
+                            ReplicaVerifier.Schedule.NEVER));
             Space bank = new Space(
                     1, "bank", "eu", Survival.NONE, 0, 0, 0, List.of(), Optional.empty(), Replication.EVERYWHERE);
             group.adoptFeatureLevel(FeatureLevel.READ_LEASES - 1).join();

@@ -1,16 +1,19 @@
 package meridian.store;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.store.shard.ReplicaServer;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.ResultCodec;
+import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
 
@@ -181,5 +184,17 @@ public final class GroupControl {
 
     public int featureLevel() {
         return engine.machine.featureLevel();
+    }
+
+    /** Has each replica compute a checksum, and returns the log index for {@link StoreMachine#checksumAt}. All members must support it. */
+    public CompletableFuture<Outcome<Long>> requestChecksums(long bytesPerSecond) {
+        return engine.replicator
+                .submit(Command.sessionless(StoreCodec.encode(new StoreCommand.Checksum(bytesPerSecond))))
+                .thenApply(outcome -> outcome.map(applied -> applied.position().index()));
+    }
+
+    /** See {@link Replicator#rebuildFrom}. */
+    public void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
+        engine.replicator.rebuildFrom(source);
     }
 }

@@ -155,7 +155,7 @@ public final class ReplicatedStore implements Store {
         }
         Transaction transaction = seesSystemKeys ? requested : SystemKeys.hide(requested);
         return ReadOnly.is(transaction)
-                ? engine.reader.read(caller, transaction)
+                ? unlessDiverged(() -> engine.reader.read(caller, transaction))
                 : submit(new StoreCommand.Transact(transaction), ResultCodec.TRANSACTION, urgency);
     }
 
@@ -163,6 +163,13 @@ public final class ReplicatedStore implements Store {
     public void closeOutbox(String reason) {
         require(StoreAuthorizer::admin);
         engine.outboxRefusal = Optional.of(reason);
+    }
+
+    /** The node goes on reading its system keys, without which it could not even report its status. */
+    private <T> CompletableFuture<Reply<T>> unlessDiverged(Supplier<CompletableFuture<Reply<T>>> read) {
+        return engine.machine.isDiverged() && !seesSystemKeys
+                ? CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.STOPPED, StoreMachine.DIVERGED))
+                : read.get();
     }
 
     private KeyRange visible(KeyRange range) {
@@ -177,19 +184,23 @@ public final class ReplicatedStore implements Store {
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
         Optional<StoreError> refusal = engine.check.refusal(query);
-        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, visible(query));
+        return refusal.isPresent()
+                ? refused(refusal.get())
+                : unlessDiverged(() -> engine.reader.read(caller, visible(query)));
     }
 
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag) {
         Optional<StoreError> refusal = engine.check.refusal(query);
-        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, visible(query), lag);
+        return refusal.isPresent()
+                ? refused(refusal.get())
+                : unlessDiverged(() -> engine.reader.read(caller, visible(query), lag));
     }
 
     @Override
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
-        return engine.reader.local(
-                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit, 0)));
+        return unlessDiverged(() -> engine.reader.local(
+                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit, 0))));
     }
 
     @Override

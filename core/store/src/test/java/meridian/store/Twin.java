@@ -73,6 +73,7 @@ public final class Twin {
             case StoreCommand.AddMember(UnstartedMember member) -> addMember(member);
             case StoreCommand.ForgetMember(Address peer) -> forgetMember(peer);
             case StoreCommand.RaiseFeatureLevel _,
+                    StoreCommand.Checksum _,
                     StoreCommand.ChangeCatalogue _,
                     StoreCommand.AdoptAccess _,
                     StoreCommand.Shard _,

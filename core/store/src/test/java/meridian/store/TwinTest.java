@@ -213,6 +213,7 @@ class TwinTest {
                         StoreCommand.CloseSession _,
                         StoreCommand.ChangeAccess _,
                         StoreCommand.RaiseFeatureLevel _,
+                        StoreCommand.Checksum _,
                         StoreCommand.ChangeCatalogue _,
                         StoreCommand.AdoptAccess _,
                         StoreCommand.Shard _,

@@ -8,7 +8,8 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /** The section {@code backup}. */
-public record BackupConfig(Optional<StorageLocation> to, Duration every, int keep, Duration fullEvery, long rate) {
+public record BackupConfig(
+        Optional<StorageLocation> to, Duration every, int keep, Duration fullEvery, Duration verifyEvery, long rate) {
     StorageLocation requireDestination() {
         return to.orElseThrow(() -> new Refusal("This node has no backup.to in its configuration."));
     }
@@ -34,6 +35,11 @@ public record BackupConfig(Optional<StorageLocation> to, Duration every, int kee
                         Kinds.PERIOD,
                         "720h",
                         "After this time a backup uploads everything again, so that none depends on older files."),
+                fields.value(
+                        "verify-every",
+                        Kinds.PERIOD_OR_NONE,
+                        "168h",
+                        "How often the leader reads the whole newest backup, as `meridian backup verify` does. 0s: never."),
                 fields.value(
                         "rate", Kinds.BYTES_OR_NONE, "64MiB", "Bytes per second that a backup reads; 0 for no limit."));
     }

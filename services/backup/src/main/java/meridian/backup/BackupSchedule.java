@@ -2,7 +2,9 @@ package meridian.backup;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -10,6 +12,7 @@ import meridian.backup.repository.Backup;
 import meridian.backup.repository.Repository;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
+import meridian.command.Failure;
 import meridian.component.NodeContext;
 import meridian.raft.Role;
 import org.slf4j.Logger;
@@ -27,6 +30,7 @@ final class BackupSchedule {
     private static final int FOLLOWER_POLLS = 30;
 
     private static final int LISTING_POLLS = 60;
+    private static final Duration VERIFY_POLL_INTERVAL = Duration.ofHours(1);
 
     private final NodeContext node;
     private final BackupState state;
@@ -49,9 +53,11 @@ final class BackupSchedule {
         this.config = config;
         this.startNanos = node.ports().ticker().nanos();
         this.job = node.jobs().every("schedule", FIRST_POLL, this::poll);
+        node.jobs().onLeader("verify", verifyDelay(), _ -> verifyIfDue());
     }
 
-    void configChanged() {
+    /** Lists the destination again at once. */
+    void refresh() {
         reloaded = true;
         job.trigger();
     }
@@ -122,5 +128,38 @@ final class BackupSchedule {
                 && (node.store().group().role() == Role.LEADER || pollsDue > FOLLOWER_POLLS)) {
             state.begin(Task.Kind.BACKUP, null);
         }
+    }
+
+    private Duration verifyDelay() {
+        Duration every = config.get().verifyEvery();
+        return every.isZero() ? VERIFY_POLL_INTERVAL : Collections.min(List.of(every, VERIFY_POLL_INTERVAL));
+    }
+
+    /** Reading marks a damaged file. The schedule then finds the mark, reports it, and starts a backup that replaces the file. */
+    private void verifyIfDue() {
+        BackupConfig current = config.get();
+        long now = node.ports().clock().unixMillis();
+        if (current.to().isEmpty()
+                || current.verifyEvery().isZero()
+                || node.ports().ticker().since(startNanos).compareTo(verifyDelay()) < 0
+                || now - state.verifiedMillis.get().orElse(0L)
+                        < current.verifyEvery().toMillis()) {
+            return;
+        }
+        Repository repository = runner.repository();
+        repository.all().reversed().stream()
+                .filter(each -> each.kind() == Backup.Kind.COMPLETE)
+                .findFirst()
+                .filter(backup -> !repository.isKnownToBeDamaged(backup))
+                .ifPresent(backup -> {
+                    Meter meter = new Meter(node.ports().ticker(), current::rate, () -> false);
+                    try {
+                        repository.manifest(backup).stored().forEach(item -> repository.verify(item, meter::read));
+                    } catch (Failure e) {
+                        refresh();
+                        throw e;
+                    }
+                    node.state().update(txn -> state.verifiedMillis.put(txn, now));
+                });
     }
 }

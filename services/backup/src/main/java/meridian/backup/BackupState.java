@@ -31,6 +31,9 @@ final class BackupState {
     /** The id of the last task that has begun to create an item. */
     final JsonRow<String> creating;
 
+    /** When the newest backup was last read without an error. */
+    final JsonRow<Long> verifiedMillis;
+
     private final NodeContext node;
     private final SystemState state;
     private final String self;
@@ -41,6 +44,7 @@ final class BackupState {
         this.self = node.links().self().name();
         this.task = new JsonRow<>(state, TASKS + "current", Task.class);
         this.lastGood = new JsonRow<>(state, TASKS + "last-good", BackupApi.Summary.class);
+        this.verifiedMillis = new JsonRow<>(state, TASKS + "verified", Long.class);
         this.creating = new JsonRow<>(state, TASKS + "creating", String.class);
         this.clusterRestored = new JsonRow<>(state, TASKS + "cluster-restored", Boolean.class);
     }

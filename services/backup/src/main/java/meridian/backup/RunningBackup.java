@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.component.ComponentStatus;
+import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
@@ -94,7 +95,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
     public void reload(BackupConfig next) {
         if (!next.equals(config)) {
             config = next;
-            schedule.configChanged();
+            schedule.refresh();
         }
     }
 
@@ -126,7 +127,13 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                         : config.to()
                                 .map(to -> new ComponentStatus(
                                         ComponentStatus.State.READY,
-                                        to.url() + ": " + (none ? "no good one seen" : "last good one " + time)))
+                                        to.url() + ": "
+                                                + (none
+                                                        ? "no good one seen"
+                                                        : "last good one " + time + "; "
+                                                                + Formats.verified(state.verifiedMillis
+                                                                        .get()
+                                                                        .orElse(0L)))))
                                 .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, "")))
                 .withDetails(
                         new Details(last.toEpochMilli(), none ? "" : "The last good backup is from " + time + "."));

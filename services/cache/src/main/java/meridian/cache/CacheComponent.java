@@ -12,6 +12,7 @@ import meridian.cache.cluster.CacheCluster;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.Persistence;
+import meridian.cache.persistence.CacheVerifier;
 import meridian.cache.persistence.PersistentCache;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -157,16 +158,23 @@ public final class CacheComponent implements Component<CacheConfig> {
         CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,
+                node.find(CacheVerifier.class),
                 libraries,
                 config.memory(),
                 Map.of("GET /keys", new AdminAuth(node).forUsers(new CacheKeysPage(client))));
     }
 
-    record Running(CacheServer server, ReplicatedLibraries libraries, long memory, Map<String, AdminHandler> pages)
+    record Running(
+            CacheServer server,
+            Optional<CacheVerifier> verifier,
+            ReplicatedLibraries libraries,
+            long memory,
+            Map<String, AdminHandler> pages)
             implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
-            return Optional.of(CacheStatus.of(server, memory));
+            ComponentStatus status = CacheStatus.of(server, memory);
+            return Optional.of(verifier.map(each -> each.describe(status)).orElse(status));
         }
 
         @Override

@@ -15,7 +15,9 @@ import meridian.cache.cli.RespClient;
 import meridian.component.BackupSource;
 import meridian.component.BackupSources;
 import meridian.component.NodeContext;
+import meridian.terminal.ClusterCommands;
 import meridian.testcluster.MemoryBackup;
+import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,6 +55,17 @@ class PersistentClusterTest {
     private static void change(CacheNodes nodes, int node, String from, String to) throws IOException {
         Path file = nodes.cluster().configFile(node);
         Files.writeString(file, Files.readString(file).replaceFirst("(persistence\\W+)" + from, "$1" + to));
+    }
+
+    @Test
+    void the_copies_are_compared_on_a_schedule() {
+        try (TestCluster cluster = TestCluster.ofSize(3)
+                .with(ClusterCommands.REQUIRED)
+                .with(new CacheComponent())
+                .settings("{spaces: {verify-every: 1s}, cache: {persistence: always}}")
+                .start()) {
+            new ClusterCommands(cluster).until("status", "replica, .*; verified 20");
+        }
     }
 
     @Test

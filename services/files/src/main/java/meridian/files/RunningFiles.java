@@ -285,7 +285,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         }
         return upkeep.isRepaired() && !upkeep.hasUnreportedGaps()
                 ? new ComponentStatus(
-                        ComponentStatus.State.READY, port + (upkeep.last().liveBytes() >> 20) + " MiB in chunks")
+                        ComponentStatus.State.READY,
+                        port + (upkeep.last().liveBytes() >> 20) + " MiB in chunks; last scrub "
+                                + Formats.minute(upkeep.scrubbedMillis()))
                 : new ComponentStatus(ComponentStatus.State.SYNCING, port + "checking and copying its chunks");
     }
 

@@ -230,7 +230,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         }
 
         ChunkRepair.Report upkeep() {
-            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(true, () -> false);
+            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(0, () -> false);
         }
 
         @Override

@@ -12,6 +12,7 @@ import meridian.base.Machine;
 import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.component.ReplicaVerifier;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
@@ -28,7 +29,15 @@ import meridian.testkit.Simulation;
 final class SimulatedNode implements Replicas {
     private static final Duration JOIN_INTERVAL = Duration.ofMillis(500);
     private static final SpacesConfig CONFIG = new SpacesConfig(
-            15, 16 << 20, Duration.ofMillis(250), 1, Duration.ofMinutes(10), Duration.ofMinutes(10), 64, 4L << 30);
+            15,
+            16 << 20,
+            Duration.ofMillis(250),
+            1,
+            Duration.ofMinutes(10),
+            Duration.ofMinutes(10),
+            64,
+            4L << 30,
+            ReplicaVerifier.Schedule.NEVER);
 
     final GroupContext context;
     final GroupHost host;

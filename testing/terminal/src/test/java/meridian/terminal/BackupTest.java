@@ -62,6 +62,19 @@ class BackupTest {
     }
 
     @Test
+    void the_newest_backup_is_verified_on_a_schedule() {
+        try (TestCluster cluster = start("0, verify-every: 1s")) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            commands.done("backup now");
+            commands.until("status", "last good one .*; verified 20");
+
+            Machine.disk().replace(Machine.disk().walk(safe.resolve("packs")).getFirst(), new byte[1]);
+
+            commands.until("doctor", "The newest backup is damaged");
+        }
+    }
+
+    @Test
     @Tag("long")
     void damage_that_verify_has_found_is_reported_until_the_next_backup() {
         try (TestCluster cluster = start("0")) {

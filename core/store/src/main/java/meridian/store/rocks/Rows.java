@@ -114,7 +114,7 @@ public final class Rows {
     }
 
     /** The user key of a row of {@link ColumnFamily#HISTORY}. */
-    static Bytes historyUserKey(byte[] rowKey) {
+    public static Bytes historyUserKey(byte[] rowKey) {
         int end = rowKey.length - REVISION_LENGTH - 2;
         if (end < 0) {
             throw new Malformed("a history key of " + rowKey.length + " bytes");
@@ -130,7 +130,7 @@ public final class Rows {
         return Bytes.wrap(length == end ? result : Arrays.copyOf(result, length));
     }
 
-    static long historyRevision(byte[] rowKey) {
+    public static long historyRevision(byte[] rowKey) {
         return ~new ByteReader(rowKey, rowKey.length - REVISION_LENGTH, rowKey.length).u64();
     }
 

@@ -105,7 +105,7 @@ final class Applier implements AutoCloseable {
         shard = draft.now();
     }
 
-    record Applied(List<Bytes> responses, AppliedListener.Changes changes) {}
+    record Applied(List<Bytes> responses, AppliedListener.Changes changes, Optional<StoreCommand.Checksum> checksum) {}
 
     /** @param withPrevious include previous values in the events */
     Applied apply(Entry entry, boolean withPrevious) {
@@ -125,7 +125,12 @@ final class Applier implements AutoCloseable {
 
     private Applied apply(Entry entry, WriteOverlay overlay, BatchBuilder batch, boolean withPrevious) {
         AccessOverlay accessDraft = new AccessOverlay(access);
-        List<Bytes> responses = run(entry, overlay, accessDraft, batch);
+        DedupOverlay dedup = new DedupOverlay(sessions, batch, entry.position().index());
+        ShardOverlay shardDraft = new ShardOverlay(shard, batch);
+        CommandRunner runner = new CommandRunner(
+                overlay, accessDraft, dedup, shardDraft, entry.position().term());
+        List<Bytes> responses = run(entry, overlay, dedup, runner);
+        shard = shardDraft.now();
         overlay.finish();
         if (accessDraft.hasChanged()) {
             AccessRows.write(access, accessDraft.now(), batch);
@@ -139,7 +144,7 @@ final class Applier implements AutoCloseable {
                 withPrevious,
                 overlay.leases().granted(),
                 overlay.leases().ended());
-        return new Applied(responses, changes);
+        return new Applied(responses, changes, runner.checksum());
     }
 
     /** Imports changes of another store. The first ones may continue the last revision of the previous call. */
@@ -161,11 +166,7 @@ final class Applier implements AutoCloseable {
         }
     }
 
-    private List<Bytes> run(Entry entry, WriteOverlay overlay, AccessOverlay accessDraft, BatchBuilder batch) {
-        DedupOverlay dedup = new DedupOverlay(sessions, batch, entry.position().index());
-        ShardOverlay shardDraft = new ShardOverlay(shard, batch);
-        CommandRunner runner = new CommandRunner(
-                overlay, accessDraft, dedup, shardDraft, entry.position().term());
+    private static List<Bytes> run(Entry entry, WriteOverlay overlay, DedupOverlay dedup, CommandRunner runner) {
         List<Bytes> responses = new ArrayList<>(entry.commands().size());
         long timestamp = entry.timestamp().bits();
         for (Command command : entry.commands()) {
@@ -173,7 +174,6 @@ final class Applier implements AutoCloseable {
             responses.add(dedup.once(command, runner));
         }
         dedup.finish();
-        shard = shardDraft.now();
         return responses;
     }
 

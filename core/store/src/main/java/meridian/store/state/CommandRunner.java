@@ -31,6 +31,7 @@ final class CommandRunner {
     private final DedupOverlay sessions;
     private final ShardOverlay shard;
     private final long term;
+    private Optional<StoreCommand.Checksum> checksum = Optional.empty();
 
     CommandRunner(WriteOverlay overlay, AccessOverlay access, DedupOverlay sessions, ShardOverlay shard, long term) {
         this.shard = shard;
@@ -39,6 +40,11 @@ final class CommandRunner {
         this.access = access;
         this.sessions = sessions;
         this.term = term;
+    }
+
+    /** The request for a checksum, if one was among the commands. */
+    Optional<StoreCommand.Checksum> checksum() {
+        return checksum;
     }
 
     Bytes run(Bytes body) {
@@ -56,6 +62,7 @@ final class CommandRunner {
         return switch (command) {
             case StoreCommand.OpenSession _,
                     StoreCommand.CloseSession _,
+                    StoreCommand.Checksum _,
                     StoreCommand.AddMember _,
                     StoreCommand.ForgetMember _,
                     StoreCommand.Shard(ShardCommand.Resolve _),
@@ -74,6 +81,10 @@ final class CommandRunner {
                 new ShardRunner(overlay, shard, this::refusal, term).run(inner);
             case StoreCommand.Transact(Transaction transaction) ->
                 respond(ResultCodec.TRANSACTION, transact(transaction));
+            case StoreCommand.Checksum request -> {
+                checksum = Optional.of(request);
+                yield respond(ResultCodec.NUMBER, done(0L));
+            }
             case StoreCommand.Compact(long revision) -> respond(ResultCodec.NUMBER, compact(revision));
             case StoreCommand.GrantLease(long id, long seconds) -> respond(ResultCodec.LEASE, grant(id, seconds));
             case StoreCommand.RevokeLease(long id) -> respond(ResultCodec.NUMBER, revoke(id));

@@ -33,8 +33,11 @@ public final class FeatureLevel {
     /** Read leases. An older node would drop the setting from the catalogue, and forget its promise after a rollback. */
     public static final int READ_LEASES = 7;
 
+    /** Comparisons of replicas. */
+    public static final int CHECKSUMS = 8;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = READ_LEASES;
+    public static final int NEWEST = CHECKSUMS;
 
     private FeatureLevel() {}
 
@@ -48,6 +51,7 @@ public final class FeatureLevel {
                 of(kind);
             case StoreCommand.ChangeCatalogue _ -> SPACES;
             case StoreCommand.Shard _ -> SHARDS;
+            case StoreCommand.Checksum _ -> CHECKSUMS;
             default -> FIRST;
         };
     }

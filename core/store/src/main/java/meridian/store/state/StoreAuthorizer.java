@@ -60,6 +60,7 @@ public final class StoreAuthorizer {
                     StoreCommand.AddMember _,
                     StoreCommand.ForgetMember _,
                     StoreCommand.RaiseFeatureLevel _,
+                    StoreCommand.Checksum _,
                     StoreCommand.ChangeCatalogue _,
                     StoreCommand.AdoptAccess _,
                     StoreCommand.Shard _,

@@ -40,6 +40,7 @@ public final class StoreCodec {
     private static final int CHANGE_CATALOGUE = 15;
     private static final int ADOPT_ACCESS = 16;
     private static final int SHARD = 17;
+    private static final int CHECKSUM = 18;
 
     private static final int ALARM_RAISE = 1;
     private static final int ALARM_CLEAR = 2;
@@ -58,6 +59,7 @@ public final class StoreCodec {
             case StoreCommand.Transact(Transaction transaction) ->
                 TransactionCodec.write(writer.u8(TRANSACT), transaction);
             case StoreCommand.Shard(ShardCommand<?> inner) -> ShardCodec.write(writer.u8(SHARD), inner);
+            case StoreCommand.Checksum(long rate) -> writer.u8(CHECKSUM).varint(rate);
             case StoreCommand.Compact(long revision) -> writer.u8(COMPACT).varint(revision);
             case StoreCommand.GrantLease(long id, long seconds) ->
                 writer.u8(GRANT_LEASE).varint(id).varint(seconds);
@@ -104,6 +106,7 @@ public final class StoreCodec {
         int tag = reader.u8();
         return switch (tag) {
             case TRANSACT -> new StoreCommand.Transact(TransactionCodec.read(reader));
+            case CHECKSUM -> new StoreCommand.Checksum(reader.varint());
             case COMPACT -> new StoreCommand.Compact(reader.varint());
             case GRANT_LEASE -> new StoreCommand.GrantLease(reader.varint(), reader.varint());
             case REVOKE_LEASE -> new StoreCommand.RevokeLease(reader.varint());

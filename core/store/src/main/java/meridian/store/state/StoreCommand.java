@@ -76,6 +76,9 @@ public sealed interface StoreCommand {
     /** In a space's group: adopts users and roles, unless it has newer ones. Returns the access revision. */
     record AdoptAccess(Access access) implements StoreCommand {}
 
+    /** Changes nothing. Each replica computes a {@link StateChecksum} as of this entry. Returns 0. */
+    record Checksum(long bytesPerSecond) implements StoreCommand {}
+
     record Shard(ShardCommand<?> command) implements StoreCommand {}
 
     /** Executed only if the caller is authorized at apply time; returns the command's result. */

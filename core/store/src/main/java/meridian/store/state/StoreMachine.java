@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -25,6 +26,7 @@ import meridian.raft.Position;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.store.Operation;
 import meridian.store.Transaction;
@@ -36,6 +38,8 @@ import meridian.store.rocks.Stored;
 
 /** The replicated state: keys, leases, sessions and alarms on RocksDB, changed by the log and read through views. */
 public final class StoreMachine implements StateMachine, AutoCloseable {
+    public static final String DIVERGED = "this replica differs from the others, and is being rebuilt";
+
     /** The file in an encrypted snapshot that has the ID of its data key. */
     private static final String DATA_KEY = "DATA_KEY";
 
@@ -46,7 +50,9 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     private final List<AppliedListener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong snapshots = new AtomicLong();
     private final ExecutorService cleanup = Executors.newSingleThreadExecutor(Tasks.virtualThreads("store-cleanup"));
+    private final ChecksumWorker checksums = new ChecksumWorker();
     private volatile Generation generation;
+    private volatile boolean diverged;
     private volatile boolean closed;
 
     private StoreMachine(
@@ -74,7 +80,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
      * Opens or creates the state in a folder and verifies every byte of it.
      *
      * @throws DamagedData if it is corrupt
-     * @throws meridian.server.Refusal if a newer version wrote it
+     * @throws Refusal if a newer version wrote it
      */
     public static StoreMachine open(Path folder, StorageConfig config, Disk disk) {
         return open(folder, config, disk, FeatureLevel.NEWEST);
@@ -219,7 +225,22 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         Applier.Applied applied = generation.change(
                 applier -> applier.apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious)));
         report(listener -> listener.applied(applied.changes()));
+        applied.checksum().ifPresent(request -> checksums.start(view(), request.bytesPerSecond()));
         return applied.responses();
+    }
+
+    /** Empty unless the entry at the index has the last {@link StoreCommand.Checksum} that this process has applied. */
+    public Optional<Future<StateChecksum>> checksumAt(long index) {
+        return checksums.at(index);
+    }
+
+    /** From now until a snapshot replaces the state, it is neither read by clients nor copied. */
+    public void markDiverged() {
+        diverged = true;
+    }
+
+    public boolean isDiverged() {
+        return diverged;
     }
 
     /** Whether an entry is being applied that is too large for one batch. That may take minutes, and all later entries wait. */
@@ -234,6 +255,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /** The whole state at one position, for {@link #installRows}. Applying continues meanwhile. */
     public void exportRows(Consumer<byte[]> out) {
+        Refusal.unless(!diverged, DIVERGED);
         try (View view = view()) {
             view.exportRows(out);
         }
@@ -281,6 +303,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public Snapshot snapshot() {
+        Refusal.unless(!diverged, DIVERGED);
         return using(held -> {
             disk.createFolders(folders.snapshots());
             Path folder = folders.snapshots().resolve(String.valueOf(snapshots.incrementAndGet()));
@@ -313,6 +336,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         Generation next = activate(folder, openReceived(folder));
         Generation before = generation;
         generation = next;
+        diverged = false;
         before.close();
         report(AppliedListener::replaced);
     }
@@ -352,6 +376,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
             persist();
         } finally {
             closed = true;
+            checksums.close();
             generation.close();
             cleanup.close();
         }

@@ -155,6 +155,10 @@ public final class View implements AutoCloseable {
         }
     }
 
+    StateChecksum checksum(long bytesPerSecond) {
+        return StateChecksum.of(stored, state, shard.range().orElse(KeyRange.ALL), bytesPerSecond);
+    }
+
     /** See {@link MedianKey}. */
     public Optional<Bytes> median() {
         return MedianKey.of(stored, shard.range().orElseThrow());

@@ -24,6 +24,8 @@ record Message(Kind kind, long epoch, long sequence, boolean serving, Bytes body
         BATCH,
         /** As above, answered after an fsync. Without a body it is a heartbeat. */
         FSYNC,
+        /** Starts a {@link ShardChecksum} as of the previous batch. */
+        CHECKSUM,
         /** The copy is no longer needed. */
         DELETE
     }

@@ -82,6 +82,7 @@ public final class PersistentCache implements AutoCloseable {
                             (from, message) -> Tasks.supply(() -> shard.receive(from.name(), message), host.loop)
                                     .thenCompose(response -> response));
         }
+        node.offer(CacheVerifier.class, new CacheVerifier(node, this, loops));
     }
 
     /** Refuses a configuration that would ignore existing data. */

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.base.ByteReader;
@@ -11,6 +12,7 @@ import meridian.base.ByteWriter;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Persistence;
 import meridian.cache.engine.ReplicationFeed;
+import meridian.store.state.StateChecksum;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +84,26 @@ public final class PersistentShard implements Persistence {
             primary.seal();
         }
         copy.file().flush();
+        copy.checksum().ifPresent(ShardChecksum::poll);
         copy.rewriteIfDue();
+    }
+
+    /** Returns the nodes that compute it; none unless this is the primary. */
+    List<String> requestChecksums(ShardChecksum.Request request) {
+        return primary != null && primary.isServing() ? primary.requestChecksums(request) : List.of();
+    }
+
+    /** For any thread. */
+    Optional<Future<StateChecksum>> checksum(long request) {
+        return copy.checksum().flatMap(newest -> newest.resultOf(request));
+    }
+
+    /** Deletes a copy that a majority contradicts. As after the loss of its disk, it has no vote until a full sync has ended. */
+    void discard() {
+        stepDown();
+        guarded(copy::delete);
+        // The primary's next message is then out of sequence, so that it asks for the position again.
+        sequence = host.randomness().nextLong();
     }
 
     private void askStore(Supplier<CompletableFuture<Quorum>> request, Consumer<Quorum> then) {
@@ -198,6 +219,7 @@ public final class PersistentShard implements Persistence {
             }
             case DELETE -> guarded(copy::delete);
             case FULL -> inSequence && host.hasDiskSpace(new ByteReader(body).varint()) && guarded(copy::beginFullSync);
+            case CHECKSUM -> inSequence && guarded(() -> copy.startChecksum(ShardChecksum.Request.decode(body)));
             case PART -> inSequence && guarded(() -> parts.raw(body));
             case BATCH, FSYNC -> inSequence && (body.length == 0 || guarded(() -> apply(body)));
         };

@@ -13,6 +13,7 @@ import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.cache.engine.Command;
@@ -124,6 +125,18 @@ final class Primary implements ReplicationFeed {
         }
         voters.poll(assignment, this::fsyncedOn, committed, this::responded);
         responded(epoch);
+    }
+
+    /** Returns the nodes that compute it. */
+    List<String> requestChecksums(ShardChecksum.Request request) {
+        seal();
+        copy.startChecksum(request);
+        return Stream.concat(
+                        Stream.of(host.self()),
+                        links.entrySet().stream()
+                                .filter(link -> link.getValue().requestChecksum(request))
+                                .map(Map.Entry::getKey))
+                .toList();
     }
 
     private void deleteCopy(String node) {

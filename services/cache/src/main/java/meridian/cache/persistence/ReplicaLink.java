@@ -70,6 +70,15 @@ final class ReplicaLink {
         }
     }
 
+    /** Returns false if the replica is not in sync. */
+    boolean requestChecksum(ShardChecksum.Request request) {
+        if (applied > 0) {
+            queue.add(new Queued(Message.Kind.CHECKSUM, request.encode(), 0));
+            sendQueued();
+        }
+        return applied > 0;
+    }
+
     void requestFsync() {
         if (streaming) {
             queue.add(new Queued(Message.Kind.FSYNC, Bytes.EMPTY, 0));

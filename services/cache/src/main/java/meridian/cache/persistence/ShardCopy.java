@@ -33,6 +33,7 @@ final class ShardCopy {
     private boolean rewriting;
     private boolean rewriteRequested;
     private long rewrites;
+    private volatile Optional<ShardChecksum> checksum = Optional.empty();
 
     /** In bytes, as Redis' {@code auto-aof-rewrite-min-size} and {@code repl-backlog-size}. */
     record Limits(long rewriteMin, int backlog) {}
@@ -90,7 +91,18 @@ final class ShardCopy {
         corruption = Optional.empty();
     }
 
+    void startChecksum(ShardChecksum.Request request) {
+        checksum.ifPresent(ShardChecksum::cancel);
+        checksum = Optional.of(new ShardChecksum(cache, request));
+    }
+
+    /** For any thread. */
+    Optional<ShardChecksum> checksum() {
+        return checksum;
+    }
+
     private void clearMemory() {
+        checksum.ifPresent(ShardChecksum::cancel);
         cache.databases().forEach(Database::clear);
         backlog.clear();
         rewrite = null;

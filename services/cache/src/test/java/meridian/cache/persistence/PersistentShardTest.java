@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.base.Bytes;
+import meridian.base.Verdict;
 import meridian.cache.RandomCommands;
 import meridian.cache.cluster.Contents;
 import meridian.cache.engine.Persistence;
@@ -20,6 +23,8 @@ import meridian.testkit.Seeds;
 import meridian.testkit.SimulatedDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PersistentShardTest {
     private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");
@@ -45,6 +50,53 @@ class PersistentShardTest {
     @Tag("long")
     void the_same_faults_lose_writes_with_everysec() {
         assertThat(lostWrites(1, Persistence.Mode.EVERYSEC)).isNotEmpty();
+    }
+
+    private Verdict compareDuringWrites(Node primary) {
+        ShardChecksum.Request request =
+                new ShardChecksum.Request(primary.shard.position().index(), three.now + 1000, 1 << 20);
+        primary.request("incr", "counter");
+        assertThat(primary.shard.requestChecksums(request)).hasSize(3);
+        primary.request("incr", "counter");
+        primary.request("spop", "set");
+        three.settle();
+        return Verdict.of(
+                three.nodes.values().stream()
+                        .collect(Collectors.toMap(
+                                Node::self,
+                                node -> node.shard
+                                        .checksum(request.id())
+                                        .orElseThrow()
+                                        .resultNow()
+                                        .value())),
+                three.voters());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, b, a", "c, a, b"})
+    void an_altered_copy_is_found_and_gets_a_full_sync(String altered, String nextPrimary, String replica) {
+        Node primary = three.elect("a", "b", "c");
+        List.of(
+                        "set key right",
+                        "sadd set a b c d",
+                        "hset hash a b",
+                        "zadd sorted 1 a",
+                        "rpush list a b",
+                        "xadd stream * a b")
+                .forEach(command -> primary.request(command.split(" ", -1)));
+        assertThat(compareDuringWrites(primary).differing()).isEmpty();
+
+        three.node(altered)
+                .cache
+                .database(0)
+                .replace(Bytes.utf8("key").array(), Bytes.utf8("wrong").array());
+        assertThat(compareDuringWrites(primary).differing()).containsExactly(altered);
+
+        three.node(altered).shard.discard();
+        three.settle();
+        assertThat(three.node(altered).shard.isServing()).isFalse();
+        assertThat(compareDuringWrites(three.elect(nextPrimary, replica, "c")).agreeing())
+                .hasSize(3);
     }
 
     /** Arbitrary and conflicting shard maps, partitions, crashes, power losses, and one lost disk. */

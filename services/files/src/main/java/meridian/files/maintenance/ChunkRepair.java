@@ -42,7 +42,6 @@ public final class ChunkRepair {
     private final NodeId self;
     private final Duration grace;
     private final Map<BlobId, Long> deadSince = new HashMap<>();
-    private long scrubbedMillis;
 
     /**
      * Result of a pass, in chunks.
@@ -60,28 +59,27 @@ public final class ChunkRepair {
         this.volumes = volumes;
         this.self = self;
         this.grace = grace;
-        this.scrubbedMillis = objects.ports().clock().unixMillis();
     }
 
     /**
-     * @param scrubAll if false, each chunk is scrubbed once a month
+     * @param scrubbedMillis the start of the last pass; 0 to scrub all chunks. Each chunk is due at one time of the month
      * @param diskFull while it is, this node takes only blobs that lack a replica
      */
-    public Report run(boolean scrubAll, BooleanSupplier diskFull) {
+    public Report run(long scrubbedMillis, BooleanSupplier diskFull) {
         meta.catchUp();
         objects.epochs().rotate();
         long now = objects.ports().clock().unixMillis();
         long collected = volumes.pages()
                 .mapToLong(page -> {
                     page.stream()
-                            .filter(chunk -> scrubAll
+                            .filter(chunk -> scrubbedMillis == 0
                                     || Math.floorMod(chunk.blob().attempt() - scrubbedMillis, SCRUB_PERIOD.toMillis())
                                             < now - scrubbedMillis)
                             .forEach(volumes::scrub);
                     return collect(page);
                 })
                 .sum();
-        scrubbedMillis = now;
+
         deadSince.values().removeIf(since -> since == COLLECTED);
         BiFunction<BlobId, String, List<NodeId>> targets = objects.blobs().targets();
         Map<Boolean, Long> restored = meta.all(Tables.PARTS)

@@ -43,6 +43,7 @@ public final class Maintenance {
     private final Cluster cluster;
     private final Duration interval;
     private final ChunkRepair chunks;
+    private final ScrubPosition scrubbed;
     private final BucketMaintenance buckets;
     private final Rpc<Boolean, ChunkRepair.Report> repair;
     private final Rpc<Boolean, Long> missed;
@@ -64,6 +65,7 @@ public final class Maintenance {
         this.cluster = node.cluster();
         this.interval = interval;
         this.chunks = new ChunkRepair(objects, volumes, cluster.self().node(), grace);
+        this.scrubbed = new ScrubPosition(node.ports().disk(), node.folder().resolve("files/scrubbed"));
         this.buckets = new BucketMaintenance(objects);
         this.repair = cluster.rpc(REPAIR, _ -> scrub());
         this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
@@ -158,7 +160,9 @@ public final class Maintenance {
             if (!waiting.isEmpty() && cluster.members().getFirst().site().equals(cluster.self())) {
                 expireAndCount();
             }
-            last = chunks.run(!waiting.isEmpty(), node.diskAlarm()::wasAtReserve);
+            long now = node.ports().clock().unixMillis();
+            last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0, node.diskAlarm()::wasAtReserve);
+            scrubbed.set(now);
             repaired = Optional.of(epoch);
             waiting.forEach(each -> each.complete(last));
         } catch (RuntimeException e) {
@@ -202,5 +206,10 @@ public final class Maintenance {
 
     public ChunkRepair.Report last() {
         return last;
+    }
+
+    /** Each chunk was written or verified within the 30 days before this time; 0 before the first pass. */
+    public long scrubbedMillis() {
+        return scrubbed.get().orElse(0L);
     }
 }
