@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.cluster.Job;
+import meridian.component.Formats;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
@@ -224,6 +225,12 @@ final class Execution implements Supervisor.Program {
         if (current != null && current.process.isAlive()) {
             if (current.degraded) {
                 return new Condition(PipelineState.DEGRADED, "");
+            }
+            List<String> stalled = progress.stalledParts();
+            if (current.running && !stalled.isEmpty()) {
+                return new Condition(
+                        PipelineState.DEGRADED,
+                        "Stalled: " + Formats.list(stalled) + ". Windows and joins wait for the missing records.");
             }
             if (current.running) {
                 String reason =

@@ -150,7 +150,9 @@ final class Statuses {
         Map<String, Long> values = new TreeMap<>(report.progress().values().getOrDefault(id, Map.of()));
         values.entrySet().removeIf(each -> each.getKey().startsWith(Progress.REJECTED) && each.getValue() == 0);
         if (report.state() != PipelineState.RUNNING && report.state() != PipelineState.DEGRADED) {
-            values.keySet().removeAll(Set.of(Progress.RATE, Progress.LAG, Progress.BACK_PRESSURE, Progress.BUSY));
+            values.keySet()
+                    .removeAll(Set.of(
+                            Progress.RATE, Progress.LAG, Progress.BACK_PRESSURE, Progress.BUSY, Progress.STALLED));
         }
         return new FlowApi.Part(
                 id,

@@ -84,6 +84,56 @@ class DatabasesTest {
     }
 
     @Test
+    void a_join_waits_for_a_stalled_source_and_counts_the_late_rows_of_an_idle_one() throws Exception {
+        try (TestDatabase database = TestDatabase.start("postgres")) {
+            flow.topics("clicks", "bought");
+            database.execute("CREATE TABLE orders (id INT, placed TIMESTAMP(3))", order(1));
+            flow.produce("clicks", click(1));
+            commands.done("flow connection set stalling " + database.url());
+            flow.run("""
+                name: stalling
+                checkpoint: 1s
+                sources:
+                  clicks: {topic: clicks, columns: {id: int, seen: timestamp}, time: {column: seen, idle: 1h}}
+                  orders:
+                    postgres: {connection: stalling, table: orders, take: inserts}
+                    columns: {id: int, placed: timestamp}
+                    time: {column: placed, idle: 1s}
+                steps:
+                  bought: |
+                    SELECT c.id, o.id AS paid FROM clicks c LEFT JOIN orders o
+                    ON c.id = o.id AND placed BETWEEN seen AND seen + INTERVAL '1' MINUTE
+                sinks: {bought: {from: bought, topic: bought}}
+                """);
+            flow.awaitMessages("bought", 1);
+            String sender =
+                    database.execute("SELECT pid FROM pg_stat_replication").getFirst();
+            new ProcessBuilder("kill", "-STOP", sender).start().waitFor();
+            try {
+                database.execute(order(2));
+                flow.awaitStatus("stalling", "degraded.*Stalled: sources.orders");
+                flow.produce("clicks", click(2), click(3), click(4));
+                flow.awaitStatus("stalling", "sources.clicks +4 .*T03:59");
+            } finally {
+                new ProcessBuilder("kill", "-CONT", sender).start().waitFor();
+            }
+
+            assertThat(flow.awaitMessages("bought", 3))
+                    .containsExactly("{'id':1,'paid':1}", "{'id':2,'paid':2}", "{'id':3,'paid':null}");
+            database.execute(order(3));
+            flow.awaitStatus("stalling", "(?s)is running.*steps.bought: 1 late");
+        }
+    }
+
+    private static String order(int hour) {
+        return "INSERT INTO orders VALUES (%d, '2026-01-01 0%<d:00:00')".formatted(hour);
+    }
+
+    private static String click(int hour) {
+        return "{'id':%d,'seen':'2026-01-01T0%<d:00:00Z'}".formatted(hour);
+    }
+
+    @Test
     void tables_whose_log_would_give_wrong_rows_are_not_captured() throws IOException {
         try (TestDatabase database = TestDatabase.start("postgres")) {
             database.execute(

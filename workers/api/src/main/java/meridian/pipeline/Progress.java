@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -22,6 +23,9 @@ public record Progress(boolean running, Map<String, Map<String, Long>> values, M
     /** The percentage of the time for which its busiest task is not idle. */
     public static final String BUSY = "busy";
 
+    /** The seconds for which a source has neither delivered records nor shown that it has none; 0 unless that is long. */
+    public static final String STALLED = "stalled";
+
     public static final String LATE = "late";
     public static final String DUPLICATES = "duplicates";
     /** Followed by the rule. */
@@ -32,6 +36,13 @@ public record Progress(boolean running, Map<String, Map<String, Long>> values, M
 
     public boolean isDegraded() {
         return errors.values().stream().anyMatch(PartError::current);
+    }
+
+    public List<String> stalledParts() {
+        return values.entrySet().stream()
+                .filter(part -> part.getValue().getOrDefault(STALLED, 0L) > 0)
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     public static String source(String name) {

@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.io.Serializable;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -78,7 +79,7 @@ public record Source(
         }
     }
 
-    public record Time(String column, Duration late, Duration idle, Duration ahead) {
+    public record Time(String column, Duration late, Duration idle, Duration ahead) implements Serializable {
         private static Time read(Fields fields) {
             return new Time(
                     fields.required("column", Syntax.COLUMN, "A column of the type timestamp."),
@@ -87,7 +88,7 @@ public record Source(
                             "idle",
                             Kinds.PERIOD,
                             "1m",
-                            "A partition without records for this long no longer holds back the watermark."),
+                            "A partition without records for this long no longer holds back the watermark, unless its source is stalled."),
                     fields.value("ahead", Kinds.PERIOD, "5m", "Records that are further in the future are rejected."));
         }
     }

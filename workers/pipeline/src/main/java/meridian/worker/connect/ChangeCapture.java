@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Database;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  * interrupted snapshot or transaction leaves nothing behind. The position is Debezium's offset.
  */
 final class ChangeCapture implements Extractor {
-    private static final long VERIFY_SECONDS = 10;
+    private static final long POLL_SECONDS = 2;
+    private static final int POLLS_PER_VERIFICATION = 5;
     private static final Pattern LOST = Pattern.compile(
             "no longer available|Could not find first log file|purged|Could not find GTID state|can no longer (get changes|access)");
 
@@ -47,6 +49,9 @@ final class ChangeCapture implements Extractor {
     private final Input.Capture input;
     private final Source source;
     private final String slot;
+    /** Whether rows were staged, or the end of the log was reached, since the last commit. Debezium's heartbeats for PostgreSQL go on during a stall. */
+    private final AtomicBoolean advanced = new AtomicBoolean();
+
     private boolean inTransaction;
     private @Nullable Object verifiedSchema;
 
@@ -82,11 +87,7 @@ final class ChangeCapture implements Extractor {
                 .uncaughtExceptionHandler((_, e) -> failure.complete(e))
                 .start(engine);
         try {
-            while (failure.thenApply(_ -> false)
-                    .completeOnTimeout(true, VERIFY_SECONDS, TimeUnit.SECONDS)
-                    .join()) {
-                verify();
-            }
+            watch(failure);
         } finally {
             IOUtils.closeQuietly(engine);
         }
@@ -95,6 +96,26 @@ final class ChangeCapture implements Extractor {
                     "The database has deleted its log at the position of " + input.table());
         }
         throw new CompletionException(failure.join());
+    }
+
+    /** Returns when the engine has failed. */
+    private void watch(CompletableFuture<Throwable> failure) throws SQLException {
+        try (Database database = Database.open(connection)) {
+            String end = "";
+            for (long polls = 1;
+                    failure.thenApply(_ -> false)
+                            .completeOnTimeout(true, POLL_SECONDS, TimeUnit.SECONDS)
+                            .join();
+                    polls++) {
+                if (polls % POLLS_PER_VERIFICATION == 0) {
+                    verify();
+                }
+                if (connection.isPostgres() && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
+                    advanced.compareAndSet(false, !end.isEmpty());
+                    end = ReplicationSlot.endOfLog(database);
+                }
+            }
+        }
     }
 
     /** Returns the table's columns. */
@@ -178,13 +199,23 @@ final class ChangeCapture implements Extractor {
             SourceRecord record = batch.get(i).record();
             if (record.value() instanceof Struct change && change.schema().field("op") != null) {
                 stage(change, staging);
+                advanced.set(true);
             }
             if (i == lastBoundary) {
-                staging.commit(JSON.valueToTree(record.sourceOffset()).toString());
+                commit(staging, JSON.valueToTree(record.sourceOffset()).toString());
                 // Only now may the database discard its log.
                 committer.markProcessed(batch.get(i));
                 committer.markBatchFinished();
             }
+        }
+    }
+
+    /** With MySQL, each heartbeat follows an event or a heartbeat of the server. */
+    private void commit(Staging staging, String position) {
+        if (advanced.getAndSet(false) || !connection.isPostgres()) {
+            staging.commit(position);
+        } else {
+            staging.commitUnconfirmed(position);
         }
     }
 

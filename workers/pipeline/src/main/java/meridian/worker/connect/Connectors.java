@@ -21,6 +21,7 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.Sink;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
+import meridian.worker.common.CaughtUpFlag;
 import meridian.worker.common.KafkaClients;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
@@ -73,8 +74,13 @@ public final class Connectors {
     public CompletableFuture<?> start() {
         List<CompletableFuture<?>> awaited = new ArrayList<>();
         pipeline.sources().forEach((name, source) -> {
+            SourceWatch watch =
+                    new SourceWatch(Progress.source(name), source, CaughtUpFlag.of(launch.attempt(), name), listener);
+            if (source.time().isPresent() && !source.isBounded()) {
+                watch.start(names.topic(name, source.input()), names.group(name), pipeline.checkpoint(), kafka);
+            }
             if (source.input() instanceof Input.Staged input) {
-                awaited.add(extract(name, source, input));
+                awaited.add(extract(name, source, input, watch));
             }
         });
         pipeline.sinks().forEach((name, sink) -> {
@@ -98,10 +104,10 @@ public final class Connectors {
     }
 
     /**
-     * Flink cannot tell a failed source from an idle one: the other sources would advance the watermark, and its records
+     * A failed source stays idle until {@link SourceWatch} notices: the other sources would advance the watermark, and its records
      * would then be late. So a job with several event times runs only while all of those sources do.
      */
-    private CompletableFuture<?> extract(String name, Source source, Input.Staged input) {
+    private CompletableFuture<?> extract(String name, Source source, Input.Staged input, SourceWatch watch) {
         String part = Progress.source(name);
         String topic = names.staging(name, input);
         String slot = ReplicationSlot.name(launch.attempt().pipelineId(), topic);
@@ -114,8 +120,8 @@ public final class Connectors {
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
         CompletableFuture<?> done = retry(part, () -> sharesWatermark && connected.isDone(), () -> {
             node.checkFence();
-            try (StagingTopic staging =
-                    new StagingTopic(kafka, topic, launch.attempt().transactionTimeoutMillis(), () -> {
+            try (StagingTopic staging = new StagingTopic(
+                    kafka, topic, launch.attempt().transactionTimeoutMillis(), watch::extractorAdvanced, () -> {
                         listener.recovered(part);
                         connected.complete(true);
                     })) {

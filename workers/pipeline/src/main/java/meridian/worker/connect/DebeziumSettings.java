@@ -82,6 +82,8 @@ public final class DebeziumSettings {
                 "pgoutput",
                 "slot.name",
                 slot,
+                "status.update.interval.ms",
+                "1000",
                 "slot.max.retries",
                 "0",
                 // PostgreSQL 17 and newer then copy the slot to standbys.
@@ -107,6 +109,9 @@ public final class DebeziumSettings {
                 "UTC",
                 "connect.keep.alive",
                 "false",
+                // Also determines the interval of the server's heartbeats.
+                "connect.keep.alive.interval.ms",
+                "3000",
                 "include.schema.changes",
                 "false",
                 HISTORY,

@@ -45,6 +45,22 @@ public final class ReplicationSlot {
         release(database, slot);
     }
 
+    static String endOfLog(Database database) throws SQLException {
+        return database.execute(
+                        "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END")
+                .getFirst();
+    }
+
+    /** Whether the slot's consumer has reported that it has received the log up to this position. */
+    static boolean hasReceived(Database database, String slot, String position) throws SQLException {
+        return !database.execute(
+                        "SELECT 1 FROM pg_stat_replication WHERE write_lsn >= ?::pg_lsn AND pid = (SELECT active_pid"
+                                + SLOT + ")",
+                        position,
+                        slot)
+                .isEmpty();
+    }
+
     /** PostgreSQL reports neither of these changes to its subscribers. */
     static void verify(Database database, String slot, Input.Capture input) throws SQLException {
         String publication = input.publication().orElse(slot);

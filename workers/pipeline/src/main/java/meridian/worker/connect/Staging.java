@@ -17,6 +17,11 @@ interface Staging {
 
     void add(JsonNode record, boolean deleted);
 
-    /** It also reports the source as working. */
+    /** It also reports the source as working, and as caught up. */
     void commit(String position);
+
+    /** As above, for a source that may be stalled. */
+    default void commitUnconfirmed(String position) {
+        commit(position);
+    }
 }

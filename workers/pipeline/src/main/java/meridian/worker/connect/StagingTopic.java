@@ -19,15 +19,18 @@ final class StagingTopic implements Staging, AutoCloseable {
 
     private final KafkaClients kafka;
     private final String topic;
+    private final Runnable onAdvance;
     private final Runnable onCommit;
     private final KafkaProducer<byte[], byte[]> producer;
     private final NavigableMap<String, String> state = new ConcurrentSkipListMap<>();
     private final Map<String, String> saved = new HashMap<>();
     private boolean inTransaction;
 
-    StagingTopic(KafkaClients kafka, String topic, long transactionTimeoutMillis, Runnable onCommit) {
+    StagingTopic(
+            KafkaClients kafka, String topic, long transactionTimeoutMillis, Runnable onAdvance, Runnable onCommit) {
         this.kafka = kafka;
         this.topic = topic;
+        this.onAdvance = onAdvance;
         this.onCommit = onCommit;
         this.producer = kafka.producer(
                 Map.of("transactional.id", topic, "transaction.timeout.ms", Long.toString(transactionTimeoutMillis)));
@@ -55,6 +58,12 @@ final class StagingTopic implements Staging, AutoCloseable {
 
     @Override
     public void commit(String position) {
+        commitUnconfirmed(position);
+        onAdvance.run();
+    }
+
+    @Override
+    public void commitUnconfirmed(String position) {
         state.put(POSITION, position);
         state.forEach((key, value) -> {
             if (!value.equals(saved.put(key, value))) {

@@ -5,11 +5,14 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +29,7 @@ import meridian.pipeline.Plan;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
+import meridian.worker.common.CaughtUpFlag;
 import meridian.worker.common.Folders;
 import meridian.worker.common.PipelineException;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
@@ -73,6 +77,9 @@ public final class Compiler {
     /** By source. */
     private final Map<String, DataStream<RowData>> rejects = new LinkedHashMap<>();
 
+    /** By the sources that have an event time. */
+    private final Map<String, DataStream<Long>> times = new HashMap<>();
+
     /**
      * Flink's batch mode has no checkpoints, so a failure while it commits would repeat results. A batch pipeline therefore
      * first computes its results into files, and a streaming job then writes them to the sinks.
@@ -117,6 +124,7 @@ public final class Compiler {
                 ? new JobBuilder(pipeline, attempt.parallelism(), true, Optional.empty(), functions)
                 : streaming;
         define(computing, (name, source, parser) -> read(computing, name, source, parser));
+        countLateRows();
         Sinks sinks = new Sinks(streaming, pipeline, environment, attempt);
         BatchResults batch = new BatchResults(streaming, results);
         Map<List<?>, DataStream<RowData>> planned = new HashMap<>();
@@ -146,6 +154,23 @@ public final class Compiler {
                         streaming.build(jobName, jars),
                         new Plan(tables, Map.of()))
                 : new Jobs(Optional.empty(), streaming.build(jobName, jars), new Plan(tables, streaming.state));
+    }
+
+    /** In the first step of each combination of sources, if it has several watermarks. */
+    private void countLateRows() {
+        Map<String, Set<String>> sources = new HashMap<>();
+        times.keySet().forEach(name -> sources.put(name, Set.of(name)));
+        Set<Set<String>> counted = new HashSet<>();
+        for (String step : pipeline.steps().keySet()) {
+            Set<String> own = new TreeSet<>();
+            Objects.requireNonNull(tables.get(step))
+                    .inputs()
+                    .forEach(input -> own.addAll(sources.getOrDefault(input, Set.of())));
+            sources.put(step, own);
+            if (own.size() * attempt.parallelism() > 1 && counted.add(own)) {
+                LateRows.count("steps." + step, own.stream().map(times::get).toList());
+            }
+        }
     }
 
     /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
@@ -246,9 +271,8 @@ public final class Compiler {
     private DataStream<RowData> read(JobBuilder job, String name, Source source, RecordParser parser) {
         String part = Progress.source(name);
         WatermarkStrategy<RowData> watermarks = source.time()
-                .map(time -> WatermarkStrategy.<RowData>forBoundedOutOfOrderness(time.late())
-                        .withTimestampAssigner((row, _) -> parser.timestamp(row))
-                        .withIdleness(time.idle()))
+                .map(time -> Watermarks.of(time, CaughtUpFlag.of(attempt, name))
+                        .withTimestampAssigner((row, _) -> parser.timestamp(row)))
                 .orElseGet(WatermarkStrategy::noWatermarks);
         String id = job.stateId("position of " + part + " in " + source.input().describe(), source.isBounded());
         if (source.input() instanceof Input.Files(Location location)) {
@@ -311,6 +335,9 @@ public final class Compiler {
                         new Prepare.Operator(new Prepare(part, source, parser, environment.maskKey())))
                 .uid(part);
         rejects.put(name, rows.getSideOutput(Prepare.REJECTS));
+        if (source.time().isPresent() && !pipeline.isBatch()) {
+            times.put(name, rows.getSideOutput(Prepare.TIMES));
+        }
         if (source.unique().isPresent()) {
             Source.Unique unique = source.unique().get();
             Rows.Json key = new Rows.Json(type, unique.key());

@@ -12,6 +12,7 @@ import org.apache.flink.api.common.accumulators.LongCounter;
 import org.apache.flink.api.common.accumulators.LongMaximum;
 import org.apache.flink.api.common.accumulators.LongMinimum;
 import org.apache.flink.api.common.functions.RuntimeContext;
+import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.runtime.metrics.groups.InternalOperatorMetricGroup;
 import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
@@ -42,6 +43,9 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
                     Stream.of("part", "rule", "reason", "origin", "record")
                             .map(name -> new RowType.RowField(name, VarCharType.STRING_TYPE))
                             .toList())));
+    /** The event times of the rows that may be late in a step: see {@link LateRows}. */
+    static final OutputTag<Long> TIMES = new OutputTag<>("times", Types.LONG);
+
     /** With JSON's escapes it still fits into a Kafka message. */
     private static final int RECORD_BYTES_MAX = 128 << 10;
 
@@ -56,6 +60,7 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
     private final LongCounter records;
     private transient @Nullable Mac mac;
     private transient @Nullable TimerService timers;
+    private boolean wasIdle;
 
     Prepare(String part, Source source, RecordParser parser, String maskKey) {
         this.part = part;
@@ -77,6 +82,12 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
     static final class Operator extends ProcessOperator<RowData, RowData> {
         Operator(Prepare function) {
             super(function);
+        }
+
+        @Override
+        public void processWatermarkStatus(WatermarkStatus status) throws Exception {
+            ((Prepare) userFunction).wasIdle |= status.isIdle();
+            super.processWatermarkStatus(status);
         }
 
         @Override
@@ -135,6 +146,8 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
                                 row,
                                 Progress.LATE,
                                 "behind the watermark: it was processed, but closed windows ignore it"));
+            } else if (reportsLate && wasIdle) {
+                context.output(TIMES, parser.timestamp(row));
             }
             out.collect(accepted(updating ? RowKind.UPDATE_AFTER : RowKind.INSERT, row));
         }
