@@ -150,12 +150,13 @@ final class FlowState {
     /** A restored pipeline does not start by itself: the original may still use the same databases and replication slots. */
     Optional<Settled> settled(Deployed deployed) {
         if (commanded(deployed.name()).get().isEmpty()) {
-            return Optional.of(new Settled(
-                    0,
-                    PipelineState.FAILED,
-                    0,
-                    Progress.NONE,
-                    "It was restored from a backup, without its state. Start it with `meridian flow replay`."));
+            return Optional.of(
+                    new Settled(
+                            0,
+                            PipelineState.FAILED,
+                            0,
+                            Progress.NONE,
+                            "It was restored from a backup, without its state. `meridian flow replay` reads its sources again, which writes duplicates to topics and files that have its earlier results."));
         }
         return settled(deployed.name()).get().filter(each -> each.revision == deployed.deployment.revision());
     }
