@@ -129,7 +129,10 @@ public final class NodeLauncher {
 
     private void refuseEnded(Started started) {
         if (!started.process().isAlive()) {
-            String output = new String(disk.read(started.node().output()), StandardCharsets.UTF_8).strip();
+            // The JVM announces options from the environment, which explains nothing.
+            String output = new String(disk.read(started.node().output()), StandardCharsets.UTF_8)
+                    .replaceAll("(?m)^(NOTE: )?Picked up \\w+_OPTIONS: .*", "")
+                    .strip();
             throw new Failure(
                     started.node().id() + " did not start:\n" + (output.isEmpty() ? silence(started) : output));
         }
