@@ -165,7 +165,9 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         String home = request.getHome().isEmpty()
                 ? catalogue.region(first.raft().self().node())
                 : request.getHome();
-        VoterPlacement placement = new VoterPlacement(home, Survival.parse(request.getSurvive()));
+        Survival goal = Survival.parse(request.getSurvive());
+        VoterPlacement placement =
+                new VoterPlacement(home, goal == Survival.NODE && request.getCopies() == 1 ? Survival.NONE : goal);
         Replication replication = replication(request, placement.survival());
         List<NodeId> voters = voters(placement, survey);
         List<Member> founders = founders(voters);

@@ -25,6 +25,7 @@ import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -207,8 +208,15 @@ final class Decommission {
     /** @param gone a drain may be aborted, so only then is a replica dropped that no other broker can take */
     private void move(Admin admin, BrokerMap brokers, int leaving, Set<TopicPartition> there, boolean gone)
             throws InterruptedException, ExecutionException {
-        Set<TopicPartition> moving =
-                admin.listPartitionReassignments().reassignments().get().keySet();
+        Map<TopicPartition, PartitionReassignment> reassignments =
+                admin.listPartitionReassignments().reassignments().get();
+        // Reassignments to this broker would delay its removal, or never end.
+        admin.alterPartitionReassignments(reassignments.entrySet().stream()
+                        .filter(each -> each.getValue().addingReplicas().contains(leaving))
+                        .collect(Collectors.toMap(Map.Entry::getKey, _ -> Optional.empty())))
+                .all()
+                .get();
+        Set<TopicPartition> moving = reassignments.keySet();
         Map<Integer, Site> targets = targets(admin, brokers);
         if (!targets.keySet().containsAll(ids(brokers, member -> member.isAlive() && !member.draining()))) {
             // Without a broker that is still starting, partitions would lose a replica for good.

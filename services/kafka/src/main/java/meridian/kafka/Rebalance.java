@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import meridian.base.NodeId;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
@@ -72,15 +71,6 @@ final class Rebalance {
         Map<Integer, Site> targets = decommission.targets(admin, brokers);
         Map<TopicPartition, PartitionReassignment> moving =
                 admin.listPartitionReassignments().reassignments().get();
-        if (!node.cluster().nodes(member -> !member.draining()).contains(new NodeId(name))) {
-            // They would delay its removal, or never end.
-            admin.alterPartitionReassignments(moving.entrySet().stream()
-                            .filter(each -> each.getValue().addingReplicas().contains(broker))
-                            .collect(Collectors.toMap(Map.Entry::getKey, _ -> Optional.empty())))
-                    .all()
-                    .get();
-            return;
-        }
         if (!moving.isEmpty() || targets.size() < brokers.brokers().size()) {
             return;
         }

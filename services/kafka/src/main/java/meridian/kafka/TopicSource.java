@@ -62,9 +62,11 @@ final class TopicSource implements BackupSource {
     private final Supplier<Optional<RunningBroker>> broker;
     private final Rpc<Messages, Boolean> appends;
 
+    /** @param followsCluster whether it gets more replicas in a larger cluster */
     private record Description(
             String name,
             int replicas,
+            boolean followsCluster,
             Map<String, String> settings,
             List<Topics.Range> partitions,
             List<GroupBackup> groups) {}
@@ -151,6 +153,8 @@ final class TopicSource implements BackupSource {
                 .apply(new Description(
                         name,
                         replicas,
+                        replicas >= registry.read().orElseThrow().replicationFactor()
+                                && !(replicas == 1 && ReplicationFactor.isSingleReplica(settings)),
                         settings,
                         ranges,
                         Stream.concat(Stream.of(GroupBackup.ofQueue(admin, name)), groups.stream())
@@ -229,9 +233,7 @@ final class TopicSource implements BackupSource {
         Map<String, String> settings = new HashMap<>(topic.settings);
         settings.putAll(RESTORING);
         BrokerMap brokers = registry.read().orElseThrow();
-        // The backup may be of a smaller cluster.
-        int fewest =
-                topic.replicas == 1 && ReplicationFactor.isSingleReplica(settings) ? 1 : brokers.replicationFactor();
+        int fewest = topic.followsCluster ? brokers.replicationFactor() : 1;
         int replicas = Math.clamp(topic.replicas, fewest, brokers.brokers().size());
         Uuid id = await(admin.createTopics(
                         List.of(new NewTopic(name, topic.partitions.size(), (short) replicas).configs(settings)))

@@ -210,21 +210,23 @@ final class RunningPostgres implements RunningComponent {
         if (surveyed.isEmpty()) {
             return new ComponentStatus(ComponentStatus.State.STARTING, details.listen + ": waiting for the store");
         }
+        SqlApi.State worst = surveyed.get().stream()
+                .map(Health::state)
+                .max(Comparator.naturalOrder())
+                .orElse(SqlApi.State.READY);
         long growing = instances.catalog().all().stream()
                 .filter(each -> each.spec().survival() == Survival.NODE
                         && !each.topology().isNew()
                         && each.topology().recorded().voters().size() < VoterPlacement.DOMAINS)
                 .count();
-        if (growing > 0 && node.cluster().members().size() >= VoterPlacement.DOMAINS) {
+        if (growing > 0
+                && worst != SqlApi.State.UNAVAILABLE
+                && node.cluster().members().size() >= VoterPlacement.DOMAINS) {
             return new ComponentStatus(
                     ComponentStatus.State.DEGRADED,
                     details.listen + ": " + Formats.count(growing, "database")
                             + " with fewer than three replicas; each needs three nodes with its version of PostgreSQL");
         }
-        SqlApi.State worst = surveyed.get().stream()
-                .map(Health::state)
-                .max(Comparator.naturalOrder())
-                .orElse(SqlApi.State.READY);
         return new ComponentStatus(
                 switch (worst) {
                     case READY, CREATING -> ComponentStatus.State.READY;
