@@ -1,6 +1,7 @@
 package meridian.base;
 
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -8,7 +9,7 @@ import java.util.Objects;
 /**
  * The result of comparing replicas that should be equal.
  *
- * @param agreeing the replicas that have the value of a majority of the voters; empty if there is no such value
+ * @param agreeing the replicas that have the value of a majority of the voters, and of all that have responded; empty if there is no such value
  * @param differing the other replicas; without a majority all of them, unless their values are equal
  */
 public record Verdict(List<String> agreeing, List<String> differing) {
@@ -20,6 +21,7 @@ public record Verdict(List<String> agreeing, List<String> differing) {
                                 .filter(voter -> Objects.equals(values.get(voter), values.get(node)))
                                 .count()
                         > voters.size() / 2)
+                .filter(node -> Collections.frequency(values.values(), values.get(node)) > values.size() / 2)
                 .toList();
         boolean equal = values.values().stream().distinct().count() <= 1;
         return new Verdict(

@@ -10,9 +10,9 @@ class VerdictTest {
     private static final List<String> VOTERS = List.of("n1", "n2", "n3");
 
     @Test
-    void a_majority_of_the_voters_outvotes_any_number_of_others() {
-        assertThat(Verdict.of(Map.of("n1", 1, "n2", 2, "n3", 1, "n4", 2, "n5", 2), VOTERS))
-                .isEqualTo(new Verdict(List.of("n1", "n3"), List.of("n2", "n4", "n5")));
+    void a_majority_of_the_voters_outvotes_the_others() {
+        assertThat(Verdict.of(Map.of("n1", 1, "n2", 2, "n3", 1, "n4", 2, "n5", 1), VOTERS))
+                .isEqualTo(new Verdict(List.of("n1", "n3", "n5"), List.of("n2", "n4")));
     }
 
     @Test
@@ -25,5 +25,11 @@ class VerdictTest {
     @Test
     void a_minority_verifies_nothing() {
         assertThat(Verdict.of(Map.of("n1", 1), VOTERS)).isEqualTo(new Verdict(List.of(), List.of()));
+    }
+
+    @Test
+    void a_sole_voter_does_not_outvote_two_learners() {
+        assertThat(Verdict.of(Map.of("n1", 1, "n2", 2, "n3", 2), List.of("n1")).agreeing())
+                .isEmpty();
     }
 }

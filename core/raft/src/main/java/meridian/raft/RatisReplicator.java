@@ -357,7 +357,7 @@ public final class RatisReplicator implements Replicator {
 
     @Override
     public void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
-        adapter.rebuild().from(source, transport);
+        adapter.rebuild().from(source, transport, () -> closing || leader.isHere());
     }
 
     /** Lets the voters' promises expire first, while writes continue. During the transfer writes would wait for that. */

@@ -61,7 +61,7 @@ public interface Replicator extends AutoCloseable {
 
     /**
      * Replaces this member's state with another member's, and keeps its log and its vote. Blocks while the snapshot is fetched. It takes effect
-     * when this member has applied the log up to the snapshot.
+     * when this member has applied the log up to the snapshot. It has none on the leader.
      */
     default void rebuildFrom(NodeId source) throws InterruptedException, ExecutionException {
         throw new UnsupportedOperationException("this log has no snapshots");

@@ -1,10 +1,14 @@
 package meridian.raft;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.base.Poll;
 import meridian.net.Transport;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * fetched, so that it cannot pass the snapshot's index.
  */
 final class StateRebuild {
+    private static final Duration DOWNLOAD_TIMEOUT = Duration.ofHours(12);
+
     private final StateMachine machine;
     private final Disk disk;
     private final Path folder;
@@ -31,11 +37,15 @@ final class StateRebuild {
         disk.delete(folder);
     }
 
-    void from(NodeId source, Transport transport) throws InterruptedException, ExecutionException {
+    /** @param mustApply ends the pause, as for a leader, without which no write completes */
+    void from(NodeId source, Transport transport, BooleanSupplier mustApply)
+            throws InterruptedException, ExecutionException {
         lock.lockInterruptibly();
         try (SnapshotFetch fetch = new SnapshotFetch(transport, disk, folder)) {
-            if (!closed && fetched == null) {
-                fetched = fetch.fetch(source).get();
+            if (!closed && fetched == null && !mustApply.getAsBoolean()) {
+                CompletableFuture<SnapshotFetch.Received> download = fetch.fetch(source);
+                Poll.until(DOWNLOAD_TIMEOUT, () -> download.isDone() || mustApply.getAsBoolean());
+                fetched = download.isDone() ? download.get() : null;
                 installIfReached();
             }
         } finally {

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -39,6 +40,8 @@ final class PaxosSpace implements OpenSpace, Registers {
 
     /** For the rate of verification, the round for a key counts as this many bytes. */
     private static final int ROUND_BYTES = 8 << 10;
+
+    private static final int ROUNDS_AT_ONCE = 16;
 
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
@@ -130,34 +133,46 @@ final class PaxosSpace implements OpenSpace, Registers {
         return self(thread.configuration()).isPresent();
     }
 
-    /** Compares and repairs all keys. Blocks. Empty if an acceptor is down. */
-    Optional<ReplicaVerifier.Finding> verify(long bytesPerSecond) throws InterruptedException, ExecutionException {
+    /** Compares and repairs all keys. Blocks. It ends early if an acceptor is down. */
+    ReplicaVerifier.Finding verify(long bytesPerSecond) throws InterruptedException, ExecutionException {
         Set<String> agreeing = thread.configuration().acceptors().stream()
                 .map(each -> each.node().name())
                 .collect(Collectors.toCollection(TreeSet::new));
         Set<String> differing = new TreeSet<>();
         long bytes = 0;
-        for (Optional<KeyRange> rest = Optional.of(KeyRange.ALL); rest.isPresent(); ) {
-            if (!(list(rest.get()).get() instanceof Outcome.Applied<Proposer.Page>(Proposer.Page page))) {
-                return Optional.empty();
-            }
-            for (Bytes key : page.keys()) {
-                if (!(thread.<Proposer.Verified>request(then -> proposer.verify(key, then))
-                                .get()
-                        instanceof Outcome.Applied<Proposer.Verified>(Proposer.Verified(Verdict verdict, int size)))) {
-                    return Optional.empty();
-                }
-                if (!verdict.differing().isEmpty()) {
+        boolean failed = false;
+        Optional<KeyRange> rest = Optional.of(KeyRange.ALL);
+        while (!failed
+                && rest.isPresent()
+                && list(rest.get()).get() instanceof Outcome.Applied<Proposer.Page>(Proposer.Page page)) {
+            for (Outcome<Proposer.Verified> outcome : verify(page.keys())) {
+                if (outcome
+                        instanceof Outcome.Applied<Proposer.Verified>(Proposer.Verified(Verdict verdict, int size))) {
                     differing.addAll(verdict.differing());
-                    agreeing.retainAll(verdict.agreeing());
+                    agreeing.removeIf(node -> !verdict.differing().isEmpty()
+                            && !verdict.agreeing().contains(node));
+                    bytes += ROUND_BYTES + size;
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ROUND_BYTES + size) / bytesPerSecond);
+                } else {
+                    failed = true;
                 }
-                bytes += ROUND_BYTES + size;
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(ROUND_BYTES + size) / bytesPerSecond);
             }
             rest = page.rest();
         }
-        return Optional.of(new ReplicaVerifier.Finding(
-                space.number(), new Verdict(List.copyOf(agreeing), List.copyOf(differing)), bytes));
+        boolean inconclusive = (failed || rest.isPresent()) && differing.isEmpty();
+        return new ReplicaVerifier.Finding(
+                space.number(),
+                new Verdict(inconclusive ? List.of() : List.copyOf(agreeing), List.copyOf(differing)),
+                bytes);
+    }
+
+    private List<Outcome<Proposer.Verified>> verify(List<Bytes> keys) {
+        return keys.stream()
+                .gather(Gatherers.mapConcurrent(
+                        ROUNDS_AT_ONCE,
+                        key -> thread.<Proposer.Verified>request(then -> proposer.verify(key, then))
+                                .join()))
+                .toList();
     }
 
     @Override

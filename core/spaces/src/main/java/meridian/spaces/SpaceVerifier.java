@@ -58,7 +58,7 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
                 .filter(open -> open.controller().role() == Role.LEADER)
                 .orElse(null)) {
             case RaftSpace raft -> compare(group, raft.control(), bytesPerSecond);
-            case PaxosSpace paxos -> paxos.verify(bytesPerSecond);
+            case PaxosSpace paxos -> Optional.of(paxos.verify(bytesPerSecond));
             case null, default -> Optional.empty();
         };
     }

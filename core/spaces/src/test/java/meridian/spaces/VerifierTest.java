@@ -110,6 +110,7 @@ class VerifierTest {
         assertThat(status(1).state()).isEqualTo(ComponentStatus.State.DEGRADED);
 
         while (control.machine().isDiverged()) {
+            control.store().transferLeadership(new NodeId("n1")).join();
             control.rebuildFrom(new NodeId("n1"));
         }
         new TestSpaces(cluster, 1).all(Spaces.DEFAULT);

@@ -46,6 +46,11 @@ public final class KeyspaceSnapshot {
         return cursor != 0;
     }
 
+    /** The number of keys that it has to remember until the scan reaches them. */
+    public int accessedKeys() {
+        return accessed.size();
+    }
+
     public void close() {
         keys.snapshots.remove(this);
     }

@@ -32,6 +32,12 @@ final class ShardChecksum {
     /** Visiting a key or a member takes about as long as hashing this many bytes. */
     private static final int ITEM_BYTES = 128;
 
+    /** A collection is hashed in one step, during which the shard serves no client. Larger ones are left out. */
+    private static final int MEMBERS_MAX = 20_000;
+
+    /** Limits the memory of a scan beside very many commands. */
+    private static final int ACCESSED_KEYS_MAX = 200_000;
+
     private final Request request;
     private final Deque<KeyspaceSnapshot> scans = new ArrayDeque<>();
     private final CompletableFuture<StateChecksum> result = new CompletableFuture<>();
@@ -73,6 +79,9 @@ final class ShardChecksum {
 
     /** Called {@link PersistentShard#POLLS_PER_SECOND} times a second. */
     void poll() {
+        if (scans.stream().mapToInt(KeyspaceSnapshot::accessedKeys).sum() > ACCESSED_KEYS_MAX) {
+            cancel();
+        }
         bytesAllowed += Math.ceilDiv(request.bytesPerSecond, PersistentShard.POLLS_PER_SECOND);
         while (!scans.isEmpty() && bytes < bytesAllowed) {
             if (!scans.getFirst().advance()) {
@@ -94,10 +103,11 @@ final class ShardChecksum {
                 .bytes(keys.key(address))
                 .varint(keys.end(address)));
         Supplier<ByteWriter> item = () -> new ByteWriter(ITEM_BYTES).u64(key);
-        if (!lasts(keys.end(address))) {
+        var collection = keys.collection(address);
+        if (!lasts(keys.end(address)) || (collection != null && collection.size() > MEMBERS_MAX)) {
             return;
         }
-        switch (keys.collection(address)) {
+        switch (collection) {
             case null -> add(item.get().raw(keys.text(address).copy()));
             case ByteList list ->
                 IntStream.range(0, list.size())
