@@ -83,18 +83,25 @@ class DatabasesTest {
         }
     }
 
-    @Test
-    void a_join_waits_for_a_stalled_source_and_counts_the_late_rows_of_an_idle_one() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"monitor", "plain"})
+    void a_join_waits_for_a_stalled_source_and_counts_the_late_rows_of_an_idle_one(String user) throws Exception {
         try (TestDatabase database = TestDatabase.start("postgres")) {
-            flow.topics("clicks", "bought");
-            database.execute("CREATE TABLE orders (id INT, placed TIMESTAMP(3))", order(1));
-            flow.produce("clicks", click(1));
-            commands.done("flow connection set stalling " + database.url());
+            flow.topics(user + "-clicks", user);
+            database.execute(
+                    "CREATE TABLE orders (id INT, placed TIMESTAMP(3))",
+                    order(1),
+                    "CREATE USER monitor REPLICATION PASSWORD 'secret' IN ROLE pg_read_all_stats",
+                    "CREATE USER plain REPLICATION PASSWORD 'secret'",
+                    "GRANT CREATE ON DATABASE shop TO " + user,
+                    "ALTER TABLE orders OWNER TO " + user);
+            flow.produce(user + "-clicks", click(1));
+            commands.done("flow connection set stalling " + database.url().replace("flow@", user + "@"));
             flow.run("""
-                name: stalling
+                name: %s
                 checkpoint: 1s
                 sources:
-                  clicks: {topic: clicks, columns: {id: int, seen: timestamp}, time: {column: seen, idle: 1h}}
+                  clicks: {topic: %1$s-clicks, columns: {id: int, seen: timestamp}, time: {column: seen, idle: 1h}}
                   orders:
                     postgres: {connection: stalling, table: orders, take: inserts}
                     columns: {id: int, placed: timestamp}
@@ -103,25 +110,25 @@ class DatabasesTest {
                   bought: |
                     SELECT c.id, o.id AS paid FROM clicks c LEFT JOIN orders o
                     ON c.id = o.id AND placed BETWEEN seen AND seen + INTERVAL '1' MINUTE
-                sinks: {bought: {from: bought, topic: bought}}
-                """);
-            flow.awaitMessages("bought", 1);
+                sinks: {bought: {from: bought, topic: %1$s}}
+                """.formatted(user));
+            flow.awaitMessages(user, 1);
             String sender =
                     database.execute("SELECT pid FROM pg_stat_replication").getFirst();
             new ProcessBuilder("kill", "-STOP", sender).start().waitFor();
             try {
                 database.execute(order(2));
-                flow.awaitStatus("stalling", "degraded.*Stalled: sources.orders");
-                flow.produce("clicks", click(2), click(3), click(4));
-                flow.awaitStatus("stalling", "sources.clicks +4 .*T03:59");
+                flow.awaitStatus(user, "degraded.*Stalled: sources.orders");
+                flow.produce(user + "-clicks", click(2), click(3), click(4));
+                flow.awaitStatus(user, "sources.clicks +4 .*T03:59");
             } finally {
                 new ProcessBuilder("kill", "-CONT", sender).start().waitFor();
             }
 
-            assertThat(flow.awaitMessages("bought", 3))
+            assertThat(flow.awaitMessages(user, 3))
                     .containsExactly("{'id':1,'paid':1}", "{'id':2,'paid':2}", "{'id':3,'paid':null}");
             database.execute(order(3));
-            flow.awaitStatus("stalling", "(?s)is running.*steps.bought: 1 late");
+            flow.awaitStatus(user, "(?s)is running.*steps.bought: 1 late");
         }
     }
 

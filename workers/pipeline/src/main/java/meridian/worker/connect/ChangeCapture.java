@@ -49,7 +49,7 @@ final class ChangeCapture implements Extractor {
     private final Input.Capture input;
     private final Source source;
     private final String slot;
-    /** Whether rows were staged, or the end of the log was reached, since the last commit. Debezium's heartbeats for PostgreSQL go on during a stall. */
+    /** Whether rows or messages have arrived, or the end of the log was reached, since the last commit. Debezium's heartbeats for PostgreSQL go on during a stall. */
     private final AtomicBoolean advanced = new AtomicBoolean();
 
     private boolean inTransaction;
@@ -101,6 +101,8 @@ final class ChangeCapture implements Extractor {
     /** Returns when the engine has failed. */
     private void watch(CompletableFuture<Throwable> failure) throws SQLException {
         try (Database database = Database.open(connection)) {
+            boolean probes = connection.isPostgres() && source.time().isPresent();
+            boolean seesSender = probes && ReplicationSlot.maySeeSender(database);
             String end = "";
             for (long polls = 1;
                     failure.thenApply(_ -> false)
@@ -110,7 +112,9 @@ final class ChangeCapture implements Extractor {
                 if (polls % POLLS_PER_VERIFICATION == 0) {
                     verify();
                 }
-                if (connection.isPostgres() && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
+                if (probes && !seesSender) {
+                    ReplicationSlot.emitMessage(database, slot);
+                } else if (probes && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
                     advanced.compareAndSet(false, !end.isEmpty());
                     end = ReplicationSlot.endOfLog(database);
                 }

@@ -45,6 +45,17 @@ public final class ReplicationSlot {
         release(database, slot);
     }
 
+    /** Whether the user has the role that {@link #hasReceived} needs. */
+    static boolean maySeeSender(Database database) throws SQLException {
+        return !database.execute("SELECT 1 WHERE pg_has_role('pg_read_all_stats', 'USAGE')")
+                .isEmpty();
+    }
+
+    /** Its arrival shows that the slot is not stalled. A standby cannot write one. */
+    static void emitMessage(Database database, String slot) throws SQLException {
+        database.execute("SELECT pg_logical_emit_message(true, ?::text, '') WHERE NOT pg_is_in_recovery()", slot);
+    }
+
     static String endOfLog(Database database) throws SQLException {
         return database.execute(
                         "SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END")
