@@ -161,7 +161,14 @@ public final class ClientGuard {
                         // While access control is off, a login proves nothing.
                         @Override
                         public KafkaPrincipal principal() {
-                            return loggedIn instanceof Caller.Anonymous ? KafkaPrincipal.ANONYMOUS : super.principal();
+                            Caller caller = loggedIn;
+                            if (caller instanceof Caller.Anonymous) {
+                                return KafkaPrincipal.ANONYMOUS;
+                            }
+                            String user = caller == null ? "" : Caller.nameOf(caller);
+                            return user.isEmpty()
+                                    ? super.principal()
+                                    : new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
                         }
 
                         @Override
