@@ -95,7 +95,7 @@ class DatabasesTest {
                     "CREATE USER plain REPLICATION PASSWORD 'secret'",
                     "GRANT CREATE ON DATABASE shop TO " + user,
                     "ALTER TABLE orders OWNER TO " + user);
-            flow.produce(user + "-clicks", click(1));
+            flow.produce(user + "-clicks", click(1), click(2), click(3));
             commands.done("flow connection set stalling " + database.url().replace("flow@", user + "@"));
             flow.run("""
                 name: %s
@@ -112,23 +112,24 @@ class DatabasesTest {
                     ON c.id = o.id AND placed BETWEEN seen AND seen + INTERVAL '1' MINUTE
                 sinks: {bought: {from: bought, topic: %1$s}}
                 """.formatted(user));
-            flow.awaitMessages(user, 1);
+            assertThat(flow.awaitMessages(user, 2)).containsExactly("{'id':1,'paid':1}", "{'id':2,'paid':null}");
+            database.execute(order(2));
+            flow.awaitStatus(user, "steps.bought: 1 late");
+
             String sender =
                     database.execute("SELECT pid FROM pg_stat_replication").getFirst();
             new ProcessBuilder("kill", "-STOP", sender).start().waitFor();
             try {
-                database.execute(order(2));
+                database.execute(order(4));
                 flow.awaitStatus(user, "degraded.*Stalled: sources.orders");
-                flow.produce(user + "-clicks", click(2), click(3), click(4));
-                flow.awaitStatus(user, "sources.clicks +4 .*T03:59");
+                flow.produce(user + "-clicks", click(4), click(5));
+                flow.awaitStatus(user, "sources.clicks +5 .*T04:59");
             } finally {
                 new ProcessBuilder("kill", "-CONT", sender).start().waitFor();
             }
 
-            assertThat(flow.awaitMessages(user, 3))
-                    .containsExactly("{'id':1,'paid':1}", "{'id':2,'paid':2}", "{'id':3,'paid':null}");
-            database.execute(order(3));
-            flow.awaitStatus(user, "(?s)is running.*steps.bought: 1 late");
+            assertThat(flow.awaitMessages(user, 4)).hasSize(4).contains("{'id':3,'paid':null}", "{'id':4,'paid':4}");
+            flow.awaitStatus(user, "is running");
         }
     }
 

@@ -1,6 +1,7 @@
 package meridian.worker.common;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.Serializable;
 import meridian.pipeline.WorkerApi;
 import org.apache.flink.core.fs.FileSystem;
@@ -15,7 +16,10 @@ public record CaughtUpFlag(String object) implements Serializable {
     public void set(boolean caughtUp) throws IOException {
         Path path = new Path(object);
         if (caughtUp) {
-            path.getFileSystem().create(path, FileSystem.WriteMode.OVERWRITE).close();
+            try (OutputStream out = path.getFileSystem().create(path, FileSystem.WriteMode.OVERWRITE)) {
+                // Flink takes an empty object for a missing folder.
+                out.write(1);
+            }
         } else {
             path.getFileSystem().delete(path, false);
         }

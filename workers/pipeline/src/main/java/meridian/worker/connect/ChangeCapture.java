@@ -100,9 +100,9 @@ final class ChangeCapture implements Extractor {
 
     /** Returns when the engine has failed. */
     private void watch(CompletableFuture<Throwable> failure) throws SQLException {
-        try (Database database = Database.open(connection)) {
-            boolean probes = connection.isPostgres() && source.time().isPresent();
-            boolean seesSender = probes && ReplicationSlot.maySeeSender(database);
+        try (Database database =
+                connection.isPostgres() && source.time().isPresent() ? Database.open(connection) : null) {
+            boolean seesSender = database != null && ReplicationSlot.maySeeSender(database);
             String end = "";
             for (long polls = 1;
                     failure.thenApply(_ -> false)
@@ -112,9 +112,9 @@ final class ChangeCapture implements Extractor {
                 if (polls % POLLS_PER_VERIFICATION == 0) {
                     verify();
                 }
-                if (probes && !seesSender) {
+                if (database != null && !seesSender) {
                     ReplicationSlot.emitMessage(database, slot);
-                } else if (probes && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
+                } else if (database != null && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
                     advanced.compareAndSet(false, !end.isEmpty());
                     end = ReplicationSlot.endOfLog(database);
                 }
