@@ -232,6 +232,9 @@ public final class KafkaWorkload implements Workload {
             Map<String, Object> consuming = reading();
             consuming.put("group.id", next);
             consuming.put("auto.offset.reset", "earliest");
+            // A transaction can take a second. With the default of 500 messages in each, it would never catch up with
+            // the producers.
+            consuming.put("max.poll.records", "20000");
             Map<String, Object> producing = settings();
             producing.put("transactional.id", next);
             try (KafkaConsumer<String, String> consumer =
