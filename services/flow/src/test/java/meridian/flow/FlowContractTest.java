@@ -1,8 +1,10 @@
 package meridian.flow;
 
 import static meridian.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
@@ -11,6 +13,7 @@ import meridian.component.Component;
 import meridian.terminal.ClusterCommands;
 import meridian.terminal.ComponentContract;
 import meridian.testcluster.Http;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Tag;
 
 /** A write is a webhook request, and a read looks for it in the pipeline's output. */
@@ -36,6 +39,16 @@ class FlowContractTest extends ComponentContract {
         Pipelines flow = new Pipelines(cluster());
         flow.run(
                 "{name: copy, checkpoint: 1s, sources: {web: {webhook: {}, columns: {k: string, v: string}}}, sinks: {copy: {from: web, keys: {prefix: copy/}, key: k}}}");
+    }
+
+    @Override
+    protected void resumeAfterRestore(ClusterCommands commands) {
+        assertThat(commands.run("flow status copy")).contains("duplicates");
+        Await.until(
+                "the topics are restored",
+                Duration.ofMinutes(5),
+                () -> !cluster().node(0).isRestoring());
+        commands.done("flow replay --detach copy");
     }
 
     @Override

@@ -100,11 +100,12 @@ class PostgresFailoverTest {
     }
 
     @Test
-    void before_version_17_the_feed_stops_and_says_why() {
+    void before_version_17_a_switchover_is_refused_and_the_feed_continues() {
         capture("older", major -> major < 17);
 
-        flow.commands.done("sql switchover older");
+        assertThat(flow.commands.fails("sql switchover older")).contains("would lose logical replication slots");
 
-        flow.awaitStatus("older", "has failed.*lost in a failover");
+        execute(port(0), "older", "INSERT INTO t VALUES (3)");
+        assertThat(flow.awaitMessages("older", 3)).hasSize(3);
     }
 }

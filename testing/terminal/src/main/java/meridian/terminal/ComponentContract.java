@@ -87,6 +87,9 @@ public abstract class ComponentContract {
     /** Creates what a client needs, such as a topic. */
     protected void prepare(ClusterCommands commands) {}
 
+    /** Does what its guide asks of the operator of a restored cluster. */
+    protected void resumeAfterRestore(ClusterCommands commands) {}
+
     /** The components that it uses. */
     protected List<Component<?>> dependencies() {
         return List.of();
@@ -379,6 +382,7 @@ public abstract class ComponentContract {
             written.clear();
         }
         cluster().start();
+        resumeAfterRestore(commands());
         awaitReplication();
     }
 }
