@@ -78,7 +78,7 @@ class FailoverTest {
             assertThat(scale.commands.done("region list")).doesNotContain("scaling of shop");
 
             assertThat(scale.request(2, 0).join().body()).isEqualTo("eu");
-            assertThat(scale.commands.done("scale list")).containsPattern(" us .* 0 +0 +steady");
+            assertThat(scale.commands.done("scale list")).containsPattern(" us .* 0-2 +0 +0 ");
 
             assertThat(scale.request(1, 0).join().statusCode()).isEqualTo(200);
             scale.commands.until("scale list", " us .* 1 +1 +steady");
