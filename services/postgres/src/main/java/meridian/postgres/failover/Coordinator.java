@@ -79,7 +79,16 @@ public record Coordinator(
                         .thenComparing(replica -> replica.equals(topology.lastPrimary()))
                         .thenComparingInt(this::suitability))
                 .orElseThrow();
-        return topology.withPrimary(best, survival);
+        return topology.withPrimary(best, goal());
+    }
+
+    /** A database from a single node commits alone only until it has its first standby, and not again when standbys lose their data. */
+    private Survival goal() {
+        return survival == Survival.NODE
+                        && nodes.size() > 1
+                        && topology.target().size() > 1
+                ? Survival.ZONE
+                : survival;
     }
 
     private Report reportOf(Replica replica) {
@@ -126,7 +135,7 @@ public record Coordinator(
                         Stream.of(primary),
                         voters.stream()
                                 .filter(voter -> isPlaced(voter) || (!complete && reports.containsKey(voter.node())))),
-                survival);
+                goal());
     }
 
     private boolean mayExist(Replica replica) {

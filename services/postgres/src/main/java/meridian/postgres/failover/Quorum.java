@@ -34,7 +34,8 @@ public record Quorum(List<Replica> voters, int size) {
                 1
                         + switch (survival) {
                             case NONE -> 0;
-                            case NODE, ZONE -> Math.max(half, 1);
+                            case NODE -> half;
+                            case ZONE -> Math.max(half, 1);
                             case REGION -> Math.max(half, inOneRegion);
                         });
     }

@@ -106,4 +106,11 @@ class CoordinatorTest {
                         .size())
                 .isEqualTo(size);
     }
+
+    @Test
+    void a_database_with_the_default_goal_of_a_single_node_commits_alone() {
+        assertThat(Quorum.of(Stream.of(new Replica("n1", "eu", "first")), Survival.NODE)
+                        .isMetBy(List.of()))
+                .isTrue();
+    }
 }
