@@ -74,7 +74,7 @@ class PostgresFailoverTest {
                 name: %s
                 checkpoint: 1s
                 sources: {t: {postgres: {connection: %1$s, table: t, take: inserts}, columns: {n: int}}}
-                sinks: {feed: {from: t, topic: %1$s}}
+                sinks: {feed: {from: t, where: n > 0, topic: %1$s}}
                 """.formatted(name));
         flow.awaitMessages(name, 1);
         execute(port(0), name, "INSERT INTO t VALUES (2)");
@@ -85,12 +85,12 @@ class PostgresFailoverTest {
     void from_version_17_the_feed_continues_without_a_gap_or_a_duplicate() {
         capture("newer", major -> major >= 17);
         IntStream.range(0, 3)
-                .forEach(node -> await(
-                        true,
-                        () -> execute(
-                                port(node) + 1,
-                                "newer",
-                                "SELECT FROM pg_replication_slots WHERE synced AND NOT temporary")));
+                .forEach(node -> await(true, () -> {
+                    // A standby keeps its copy of a slot only once the slot has advanced, which takes changes.
+                    execute(port(0), "newer", "INSERT INTO t SELECT min(n) - 1 FROM t; SELECT pg_sleep(0.5)");
+                    return execute(
+                            port(node) + 1, "newer", "SELECT FROM pg_replication_slots WHERE synced AND NOT temporary");
+                }));
         execute(port(0), "newer", "INSERT INTO t VALUES (3)");
 
         flow.commands.done("sql switchover newer");
