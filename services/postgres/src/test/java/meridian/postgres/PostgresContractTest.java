@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import meridian.component.Component;
+import meridian.files.FilesComponent;
 import meridian.terminal.ClusterCommands;
 import meridian.terminal.ComponentContract;
 import org.junit.jupiter.api.Tag;
@@ -14,6 +15,12 @@ class PostgresContractTest extends ComponentContract {
     @Override
     protected Component<?> component() {
         return new PostgresComponent();
+    }
+
+    /** Backups need the archive of the WAL. */
+    @Override
+    protected List<Component<?>> dependencies() {
+        return List.of(new FilesComponent());
     }
 
     @Override
