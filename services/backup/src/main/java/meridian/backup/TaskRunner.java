@@ -40,6 +40,9 @@ final class TaskRunner implements AutoCloseable {
     /** The id of this node's task; empty for none. */
     private volatile String assigned = "";
 
+    /** Several jobs may be the first to use a destination, and would write the same file. */
+    private final Object claiming = new Object();
+
     private record Report(List<String> kinds, BackupApi.Progress progress) {}
 
     TaskRunner(NodeContext node, BackupState state, Supplier<BackupConfig> config) {
@@ -74,7 +77,9 @@ final class TaskRunner implements AutoCloseable {
     Repository repository() {
         Repository repository = new Repository(
                 config.get().requireDestination().open(node.ports().disk()), node.encryption());
-        repository.claim(state.lineage());
+        synchronized (claiming) {
+            repository.claim(state.lineage());
+        }
         return repository;
     }
 
