@@ -18,7 +18,8 @@ final class RawOrigin implements AutoCloseable {
     }
 
     RawOrigin(Talk talk) throws IOException {
-        socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        // With the default backlog of 50, a burst of connections would time out on a busy machine.
+        socket = new ServerSocket(0, 1024, InetAddress.getLoopbackAddress());
         Thread.ofVirtual().start(() -> {
             try {
                 while (true) {
