@@ -104,7 +104,7 @@ final class GroupHost {
         return Optional.ofNullable(ready.get(number));
     }
 
-    /** Of the groups that this node serves. */
+    /** Returns the numbers of the groups that this node serves. */
     List<Integer> numbers() {
         return ready.keySet().stream().sorted().toList();
     }

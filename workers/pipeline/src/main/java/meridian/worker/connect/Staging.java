@@ -20,7 +20,7 @@ interface Staging {
     /** It also reports the source as working, and as caught up. */
     void commit(String position);
 
-    /** As above, for a source that may be stalled. */
+    /** Commits and reports the source as working, but not as caught up, since it may be stalled. */
     default void commitUnconfirmed(String position) {
         commit(position);
     }

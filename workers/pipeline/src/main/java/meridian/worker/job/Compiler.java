@@ -77,7 +77,7 @@ public final class Compiler {
     /** By source. */
     private final Map<String, DataStream<RowData>> rejects = new LinkedHashMap<>();
 
-    /** By the sources that have an event time. */
+    /** The inputs of {@link LateRows}, by the name of each source that has an event time. */
     private final Map<String, DataStream<Long>> times = new HashMap<>();
 
     /**
