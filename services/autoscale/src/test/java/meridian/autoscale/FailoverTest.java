@@ -79,6 +79,7 @@ class FailoverTest {
 
             assertThat(scale.request(2, 0).join().body()).isEqualTo("eu");
             assertThat(scale.commands.done("scale list")).containsPattern(" us .* 0-2 +0 +0 ");
+            scale.commands.until("scale list", " us .* 0 +0 +steady");
 
             assertThat(scale.request(1, 0).join().statusCode()).isEqualTo(200);
             scale.commands.until("scale list", " us .* 1 +1 +steady");
