@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
@@ -56,10 +59,10 @@ class VerifierTest {
     }
 
     /** Rewrites the replica with another value, and with valid checksums. */
-    private void alter(int node) {
+    private void alter(int node, String folder) {
         cluster.stop(node);
         try (StoreMachine machine = StoreMachine.open(
-                cluster.dataFolder(node).resolve("store"),
+                cluster.dataFolder(node).resolve(folder),
                 new StorageConfig(4 << 20, 4 << 20, 64 << 10, 1),
                 Machine.disk())) {
             List<byte[]> rows = new ArrayList<>();
@@ -69,6 +72,12 @@ class VerifierTest {
             machine.installRows(rows.iterator());
         }
         cluster.start();
+    }
+
+    private static Set<Path> folders(Path parent) {
+        return Machine.disk().walk(parent).stream()
+                .map(file -> parent.relativize(file).getName(0))
+                .collect(Collectors.toSet());
     }
 
     private void awaitRepair(int node, String space) {
@@ -88,13 +97,34 @@ class VerifierTest {
         Store store = new TestSpaces(cluster, 0).store(Spaces.DEFAULT);
         TestSpaces.put(store, RIGHT, "key");
         new TestSpaces(cluster, 2).all(Spaces.DEFAULT);
-        alter(2);
+        alter(2, "store");
 
         TestSpaces.writeDuring(() -> awaitRepair(2, Spaces.DEFAULT), store, "other");
 
         assertThat(new TestSpaces(cluster, 2).all(Spaces.DEFAULT))
                 .isEqualTo(new TestSpaces(cluster, 1).all(Spaces.DEFAULT));
         assertThat(problems(0, Spaces.DEFAULT)).isEmpty();
+    }
+
+    @Test
+    void an_altered_replica_of_a_shard_is_rebuilt() {
+        Path groups = cluster.dataFolder(1).resolve("spaces");
+        Set<Path> before = folders(groups);
+        Store store = new TestSpaces(cluster, 0)
+                .create(CreateSpaceRequest.newBuilder()
+                        .setName("stock")
+                        .setSharded(true)
+                        .setSurvive("zone"));
+        TestSpaces.put(store, RIGHT, "key");
+        Path shard = folders(groups).stream()
+                .filter(each -> !before.contains(each))
+                .findFirst()
+                .orElseThrow();
+        new TestSpaces(cluster, 1).all("stock");
+
+        alter(1, "spaces/" + shard + "/store");
+
+        awaitRepair(1, "stock");
     }
 
     @Test
