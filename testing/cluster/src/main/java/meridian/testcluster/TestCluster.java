@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Environment;
@@ -252,6 +254,39 @@ public final class TestCluster implements AutoCloseable {
         running(node).close();
         running.remove(node);
         awaitLeaderAmong(_ -> true);
+    }
+
+    /**
+     * Stops a node as the others see a crash: its child processes get SIGKILL, and it can hand nothing over. It still closes its own
+     * files, since it shares the test's process.
+     */
+    public void kill(int node) {
+        NodeId killed = id(node);
+        List<ProcessHandle> children = ProcessHandle.current()
+                .descendants()
+                .filter(child -> hasOpenFileIn(child, dataFolder(node)))
+                .toList();
+        shape(node, LinkShape.severed());
+        children.forEach(ProcessHandle::destroyForcibly);
+        stop(node);
+        running.keySet().forEach(other -> node(other).use(NettyTransport.class).shape(killed, LinkShape.NONE));
+    }
+
+    private static boolean hasOpenFileIn(ProcessHandle process, Path folder) {
+        Path proc = Path.of("/proc", Long.toString(process.pid()));
+        try (Stream<Path> open = Files.list(proc.resolve("fd"))) {
+            return Stream.concat(Stream.of(proc.resolve("cwd")), open).anyMatch(link -> pointsInto(link, folder));
+        } catch (IOException | UncheckedIOException _) {
+            return false; // The process has exited.
+        }
+    }
+
+    private static boolean pointsInto(Path link, Path folder) {
+        try {
+            return Files.readSymbolicLink(link).startsWith(folder);
+        } catch (IOException _) {
+            return false; // The file was closed.
+        }
     }
 
     public void stop() {

@@ -361,7 +361,7 @@ public abstract class ComponentContract {
         assertThat(predictedImpact(failing))
                 .as("the predicted impact, once the status is ready")
                 .isEqualTo(Impact.Availability.CONTINUES);
-        cluster().stop(failing);
+        cluster().kill(failing);
         await(true, () -> tryWrite(other, "without-" + failing + "-" + other));
         assertNothingIsLost(other);
         cluster().start();
