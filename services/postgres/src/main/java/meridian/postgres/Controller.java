@@ -85,7 +85,13 @@ final class Controller {
     }
 
     private Database coordinate(Database database, Map<String, InstanceStatus> statuses) {
-        if (new Health(database, statuses).awaitsPrimaryAfterRestart()) {
+        long now = host.node().ports().clock().unixMillis();
+        boolean planned = host.catalog()
+                .plannedRestart(database.id())
+                .get()
+                .filter(restart -> restart.appliesTo(database.topology(), now))
+                .isPresent();
+        if (new Health(database, statuses).awaitsPrimaryAfterRestart(planned)) {
             return database;
         }
         Map<String, Report> reports = new TreeMap<>();

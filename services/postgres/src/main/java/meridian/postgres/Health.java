@@ -61,11 +61,22 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                                 : "The new primary has not synchronized them: let their consumers catch up, or drop those that were created without failover."));
     }
 
-    /** Whether the replicas' nodes have all restarted, and the last primary is not yet ready to be elected again. */
-    boolean awaitsPrimaryAfterRestart() {
+    /** Whether the primary has logical slots that another replica is not known to have. */
+    boolean mayLoseSlots() {
+        return primary().filter(found -> !found.report().slots().isEmpty()).isPresent()
+                && database.nodes().stream()
+                        .anyMatch(node -> !database.topology().isPrimaryOn(node) && !hasSlots(node));
+    }
+
+    /**
+     * Whether the last primary is restarting, and not yet ready to be elected again.
+     *
+     * @param planned whether it has announced that; otherwise only a restart of all replicas' nodes counts
+     */
+    boolean awaitsPrimaryAfterRestart(boolean planned) {
         Replica last = database.topology().lastPrimary();
         return last != null
-                && statuses.values().stream().allMatch(InstanceStatus::justStarted)
+                && (planned || statuses.values().stream().allMatch(InstanceStatus::justStarted))
                 && Optional.ofNullable(statuses.get(last.node()))
                         .map(InstanceStatus::report)
                         .filter(report ->

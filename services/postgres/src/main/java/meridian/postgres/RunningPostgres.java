@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Poll;
@@ -24,6 +25,7 @@ import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.PostgresConfig;
+import meridian.postgres.failover.PlannedRestart;
 import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
@@ -31,9 +33,14 @@ import meridian.postgres.server.PostgresException;
 import meridian.server.AdminHandler;
 import meridian.server.MetricSource;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** PostgreSQL on one node. Until a database exists it only watches the catalog. Its status and metrics need no login, so they name no database. */
 final class RunningPostgres implements RunningComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningPostgres.class);
+    private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration IDLE_INTERVAL = Duration.ofDays(1);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration ARCHIVE_DELAY_MAX = Duration.ofMinutes(5);
@@ -299,7 +306,40 @@ final class RunningPostgres implements RunningComponent {
     @Override
     public void close() {
         subscriptions.forEach(Runnable::run);
+        announceRestart();
         frontend.close();
         instances.close();
+    }
+
+    /** Asks the other nodes to wait for this one's primaries. Without a majority that fails, but then there is no failover either. */
+    private void announceRestart() {
+        if (instances.statuses().values().stream()
+                .allMatch(each -> each.report().slots().isEmpty())) {
+            return;
+        }
+        long until = node.ports().clock().unixMillis()
+                + instances.config().restartTimeout().toMillis();
+        Tasks.supply(() -> {
+                    for (Health each : health()) {
+                        Database database = each.database();
+                        if (database.topology().isPrimaryOn(node.links().self().name()) && each.mayLoseSlots()) {
+                            node.state()
+                                    .update(txn -> instances
+                                            .catalog()
+                                            .plannedRestart(database.id())
+                                            .put(
+                                                    txn,
+                                                    new PlannedRestart(
+                                                            database.topology().epoch(), until)));
+                            LOG.info(
+                                    "Database {} waits postgres.restart-timeout for this node, to keep its logical slots",
+                                    database.name());
+                        }
+                    }
+                    return true;
+                })
+                .orTimeout(ANNOUNCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .exceptionally(_ -> false)
+                .join();
     }
 }

@@ -97,6 +97,13 @@ class FailoverTest {
             shop.cluster.start();
 
             assertThat(shop.ready()).isEqualTo(primary);
+
+            commands.until("sql show shop", "slots not synchronized");
+            shop.cluster.restart(primary);
+
+            assertThat(shop.ready())
+                    .as("the primary after a restart of only its node")
+                    .isEqualTo(primary);
         } finally {
             shop.asSuperuser(primary, false, "SELECT pg_drop_replication_slot('feed')");
         }

@@ -8,6 +8,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
+import meridian.postgres.failover.PlannedRestart;
 import meridian.server.Refusal;
 
 /** The component's rows in the system state. Reads are from the local replica. */
@@ -86,9 +87,14 @@ public final class Catalog {
             String id = row(name).get(txn).orElseThrow(() -> missing(name)).id();
             row(name).delete(txn);
             requests(id).delete(txn);
+            plannedRestart(id).delete(txn);
             txn.delete(KeyRange.prefix(Bytes.utf8(BACKUPS + id + "/")));
             tombstone(id).put(txn, false);
         });
+    }
+
+    public JsonRow<PlannedRestart> plannedRestart(String id) {
+        return new JsonRow<>(state, "planned-restarts/" + id, PlannedRestart.class);
     }
 
     private JsonRow<Boolean> tombstone(String id) {

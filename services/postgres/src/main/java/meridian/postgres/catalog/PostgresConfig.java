@@ -22,7 +22,8 @@ public record PostgresConfig(
         Duration lagMax,
         Duration failoverTimeout,
         Duration failbackAfter,
-        Duration replaceAfter) {
+        Duration replaceAfter,
+        Duration restartTimeout) {
     public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, false);
 
     public static PostgresConfig read(Fields fields) {
@@ -79,7 +80,12 @@ public record PostgresConfig(
                         "replace-after",
                         Kinds.PERIOD,
                         "10m",
-                        "The replicas of a node that a majority has not reached for this long are recreated on other nodes."));
+                        "The replicas of a node that a majority has not reached for this long are recreated on other nodes."),
+                fields.value(
+                        "restart-timeout",
+                        Kinds.DURATION,
+                        "1m",
+                        "How long a database waits for its primary after an orderly stop of that node, if a failover could lose logical replication slots. It accepts no writes meanwhile."));
     }
 
     public PortConfig readOnlyPort() {
