@@ -1,7 +1,7 @@
 """Exactly once under faults, on three nodes in three regions with access control and TLS. `.ci/nightly flow-faults` runs it.
 
-Numbered records enter through a topic and through PostgreSQL while workers and nodes fail. In the end each sink must have
-each record once. `python3 -m doctest` tests the checker.
+Numbered records enter through a topic and through PostgreSQL while a source stalls and workers and nodes fail. In the end
+each sink must have each record once. `python3 -m doctest` tests the checker.
 """
 import collections
 import json
@@ -29,6 +29,22 @@ sinks:
   table: {from: total, jdbc: {connection: shop, table: total}, key: name}
   key: {from: total, keys: {prefix: total/}, key: name}
   cache: {from: total, cache: {prefix: "total:"}, key: name}
+"""
+JOIN = """
+name: join
+home: ap
+checkpoint: 1s
+sources:
+  events: {topic: events, columns: {id: bigint, sent: timestamp}, time: {column: sent, late: 1s, idle: 20s}}
+  entries:
+    postgres: {connection: shop, table: entries, take: inserts}
+    columns: {id: bigint, sent: timestamp}
+    time: {column: sent, late: 1s, idle: 20s}
+steps:
+  pairs: |
+    SELECT a.id FROM events a JOIN entries b
+    ON a.id = -b.id AND b.sent BETWEEN a.sent - INTERVAL '2' SECOND AND a.sent + INTERVAL '2' SECOND
+sinks: {pairs: {from: pairs, topic: pairs}}
 """
 READ_BACK = """
 name: read-back
@@ -97,11 +113,32 @@ def write(done, producer):
     for first in range(1, 10**7, BATCH):
         if done.wait(0.2):
             return
-        sql(f"INSERT INTO entries SELECT -n FROM generate_series({first}, {first + BATCH - 1}) n")
-        print("\n".join(json.dumps({"id": n}) for n in range(first, first + BATCH)), file=producer.stdin, flush=True)
+        sent = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+        sql(f"INSERT INTO entries SELECT -n, '{sent}' FROM generate_series({first}, {first + BATCH - 1}) n")
+        print("\n".join(json.dumps({"id": n, "sent": sent}) for n in range(first, first + BATCH)), file=producer.stdin, flush=True)
+
+
+def stall_postgres():
+    print("stopped WAL senders, for three times the sources' idle time")
+    until("the join has results", lambda: ids("pairs"))
+    senders = [int(pid) for pid in sql("SELECT pid FROM pg_stat_replication")]
+    end = time.monotonic() + 60
+    for pid in senders:
+        os.kill(pid, signal.SIGSTOP)
+    until("the stall is reported", lambda: "Stalled: sources.entries" in meridian("flow status join", check=False))
+    time.sleep(max(0, end - time.monotonic()))
+    for pid in senders:
+        os.kill(pid, signal.SIGCONT)
+    last = -int(sql("SELECT min(id) FROM entries")[0])
+    until("the join has caught up", lambda: max(ids("pairs")) > last + 50 * BATCH)
+    meridian("flow stop join")
+    found = violations(range(1, last + 1), [each for each in ids("pairs") if each <= last])
+    assert not found, f"pairs: {found}"
 
 
 def inject_faults():
+    stall_postgres()
+
     print("kill -9 of the worker")
     os.kill(worker_and_node()[0], signal.SIGKILL)
     await_checkpoint("n1")
@@ -132,12 +169,14 @@ def inject_faults():
 
 def main():
     meridian("up --secure --regions eu,us,ap --round-trips eu-us=4,us-ap=4,eu-ap=4")
-    sql("CREATE TABLE entries (id bigint PRIMARY KEY); CREATE TABLE total (name text PRIMARY KEY, records bigint, ids bigint)")
+    sql("CREATE TABLE entries (id bigint PRIMARY KEY, sent timestamp); CREATE TABLE total (name text PRIMARY KEY, records bigint, ids bigint)")
     for line in ["user add root", "user grant root root", "access on", "files mb s3://lake --user root",
                  "kafka topic create events --partitions 3", "kafka topic create copy --partitions 3", "kafka topic create files",
+                 "kafka topic create pairs",
                  "flow connection set shop postgres://flow@127.0.0.1/shop"]:
         meridian(line)
     meridian("flow run -", text=PIPELINE)
+    meridian("flow run -", text=JOIN)
 
     settings = ["security.protocol=ssl", f"ssl.ca.location={CA}", f"ssl.certificate.location={ROOT}.crt", f"ssl.key.location={ROOT}.key"]
     producer = subprocess.Popen(["kcat", "-PqE", "-b127.0.0.1:9112", "-tevents", *("-X" + each for each in settings)], stdin=subprocess.PIPE, text=True)
