@@ -129,6 +129,7 @@ def load():
         try:
             run("etcdctl put", "load/" + number, number)
             produce("load", [number])
+            produce("clicks", [json.dumps({"page": number})])
             cache.rpush("load", number)
             s3.put_object(Bucket="load", Key=number, Body=os.urandom(20_000))
             sql(f"INSERT INTO load VALUES ({number})")
@@ -156,8 +157,10 @@ def check():
     print(f"All components have the {len(required)} writes that were acknowledged before the backup.")
     write(0.01)
     produce("clicks", ['{"page": "/after"}'])
-    run("./meridian flow replay copy")
-    assert any("/after" in str(consume("pages")) or time.sleep(1) for _ in range(120)), "The pipeline does not run."
+    run("./meridian flow resume copy")
+    assert any(("/after" in str(consume("pages")) and len(consume("pages")) >= len(consume("clicks"))) or time.sleep(1) for _ in range(120)), "The pipeline does not run."
+    pages, clicks = ([json.loads(each)["page"] for each in consume(topic)] for topic in ("pages", "clicks"))
+    assert sorted(pages) == sorted(clicks), f"The pipeline wrote {pages} for {clicks}."
 
 
 {"marker": lambda: print(MARKER), "fill": fill, "change": lambda: write(0.01), "dump": dump, "load": load, "check": check}[sys.argv[2]]()

@@ -16,6 +16,11 @@ public interface BackupSource {
     /** What an item is, such as {@code topic}. It is stored in backups and must never change. */
     String kind();
 
+    /** Whether its items have positions in the other items, and so must be older than those. They are then copied and restored first. */
+    default boolean isCopiedFirst() {
+        return false;
+    }
+
     /** Writes all items, or throws. It must not start a component that was never used. */
     void backUp(Items items) throws InterruptedException, ExecutionException;
 

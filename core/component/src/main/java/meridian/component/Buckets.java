@@ -12,7 +12,7 @@ public interface Buckets {
     /** The resource kind of the objects in {@link #SYSTEM}. */
     String SYSTEM_KIND = "system-files";
 
-    /** The only folder of {@link #SYSTEM} that backups include. The others belong to running processes. */
+    /** The only folder of {@link #SYSTEM} that is backed up with the bucket. The others belong to running processes. */
     String SYSTEM_MODELS = "models/";
 
     PortConfig port();

@@ -55,6 +55,9 @@ public interface Topics {
      */
     Map<Integer, Range> ranges(String topic, long sinceMillis);
 
+    /** Returns the end of each partition, including the messages of open transactions. */
+    Map<Integer, Long> highWatermarks(String topic);
+
     /** Reads for a limited time, and about a megabyte. */
     Page read(Read request);
 

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -270,6 +271,7 @@ public final class Node implements AutoCloseable {
                 BackupSources.class,
                 () -> running.values().stream()
                         .flatMap(each -> each.backupSource().stream())
+                        .sorted(Comparator.comparing(source -> !source.isCopiedFirst()))
                         .toList());
     }
 

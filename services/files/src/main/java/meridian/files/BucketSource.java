@@ -4,13 +4,15 @@ import java.util.Iterator;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.RestoreFilter;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.BucketExport;
 import meridian.files.meta.BucketImport;
 import meridian.files.meta.ObjectStore;
 
 /** Buckets in backups. */
-record BucketSource(ObjectStore objects, MetadataSpace metadata) implements BackupSource {
+record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadata) implements BackupSource {
     @Override
     public String kind() {
         return "bucket";
@@ -46,6 +48,7 @@ record BucketSource(ObjectStore objects, MetadataSpace metadata) implements Back
     @Override
     public void restore(String name, Iterator<byte[]> records) {
         open();
-        new BucketImport(objects, name, records).run();
+        new BucketImport(objects, name, records)
+                .run(RestoreFilter.of(node).map(filter -> filter.objects(name)).orElse(_ -> true));
     }
 }

@@ -102,7 +102,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 node.ports().clock(),
                 key -> key.under(masterKey),
                 new DefaultKeys(config.extraKeys(), config.port().isOpen()));
-        backups = new BucketSource(objects, metadata);
+        backups = new BucketSource(node, objects, metadata);
         upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
         impact = new BucketImpact(
                 node.cluster(), objects, () -> upkeep.isRepaired() && !upkeep.hasUnreportedGaps() && badChunks() == 0);

@@ -100,6 +100,7 @@ final class Attempt {
                 resources.environment(pipeline, login),
                 new WorkerApi.Attempt(
                         deployed.deployment().id(),
+                        state.writerOf(deployed.deployment()),
                         fence.attempt(),
                         fence.epoch(),
                         Resources.folder(deployed.name()).toString(),
@@ -138,7 +139,7 @@ final class Attempt {
                         .get()
                         .map(WorkerApi.Checkpoint::openSinceMillis)
                         .orElseGet(this::now);
-        if (age > timeout / 10 * 9) {
+        if (resources.config().mayHaveTimedOut(age)) {
             throw new PermanentFailure("It was down for " + Formats.duration(age) + ", and its transaction timeout is "
                     + Formats.duration(timeout)
                     + ", so results may have been lost. Start again with `meridian flow replay`.");

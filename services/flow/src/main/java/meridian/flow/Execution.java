@@ -157,7 +157,14 @@ final class Execution implements Supervisor.Program {
             crashes = running && ++runningPolls > Duration.ofSeconds(10).dividedBy(POLL_INTERVAL) ? 0 : crashes;
             boolean responded = heartbeat.isDone();
             if (responded && !outcome.isDone()) {
-                heartbeat = rpc.call(WorkerApi.PROGRESS, true).thenAccept(this::report);
+                heartbeat = rpc.call(
+                                WorkerApi.PROGRESS,
+                                resources
+                                        .state()
+                                        .checkpointsSuspendedUntil()
+                                        .get()
+                                        .orElse(0L))
+                        .thenAccept(this::report);
             }
             return responded;
         }

@@ -88,7 +88,7 @@ public final class FlowComponent implements Component<FlowConfig> {
         return List.of(FlowCommands.group(context));
     }
 
-    /** Topics and objects are not in a backup, so a restored pipeline has no state. */
+    /** These rows are newer than the checkpoints in the backup. {@link PipelineRestore} writes those that match. */
     @Override
     public List<String> stateNotRestored() {
         return List.of(FlowState.RUNS);

@@ -85,4 +85,9 @@ public record FlowConfig(
         settings.putAll(fields.namedValues("settings", Kinds.TEXT, "Settings of Flink's REST client."));
         return settings;
     }
+
+    /** Whether Kafka has aborted a transaction of this age, or soon will. */
+    boolean mayHaveTimedOut(long ageMillis) {
+        return ageMillis > transactionTimeout.toMillis() / 10 * 9;
+    }
 }

@@ -10,6 +10,7 @@ import meridian.access.Permission.Action;
 import meridian.cluster.JsonRow;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
+import meridian.component.PendingRestore;
 import meridian.component.UserApi;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Names;
@@ -111,6 +112,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
 
     private boolean change(UserApi.Request request, String name, UnaryOperator<Deployment> change) {
         Deployment before = pipeline(request, name, Action.ADMIN).deployment();
+        Refusal.unless(!node.isRestoring(), PendingRestore.MESSAGE);
         state.update(txn -> state.replace(txn, Optional.of(before), change.apply(before)));
         return true;
     }

@@ -96,6 +96,33 @@ final class FlowState {
         return new JsonRow<>(state, epochOf(name) + "checkpoint", WorkerApi.Checkpoint.class);
     }
 
+    /** It is set only for state that was restored from a backup. */
+    JsonRow<String> writer(String name) {
+        return new JsonRow<>(state, epochOf(name) + "writer", String.class);
+    }
+
+    String writerOf(Deployment deployment) {
+        return writer(deployment.name()).get().orElse(deployment.id());
+    }
+
+    JsonRow<Long> checkpointsSuspendedUntil() {
+        return new JsonRow<>(state, RUNS + "checkpoints-suspended-until", Long.class);
+    }
+
+    /** It is set when the restore of a cluster reaches the first topic or bucket. */
+    JsonRow<Boolean> restoringOutput() {
+        return new JsonRow<>(state, RUNS + "restoring-output", Boolean.class);
+    }
+
+    JsonRow<OutputLimits> restoreLimits(String name) {
+        return new JsonRow<>(state, runOf(name) + "restore-limits", OutputLimits.class);
+    }
+
+    /** It is set for a topic that was restored with output from after the pipeline's checkpoint. */
+    JsonRow<Boolean> restoredWhole(String name, String topic) {
+        return new JsonRow<>(state, runOf(name) + "restored-whole/" + topic, Boolean.class);
+    }
+
     JsonRow<String> mark(String name, String mark) {
         return new JsonRow<>(state, epochOf(name) + "marks/" + mark, String.class);
     }
@@ -150,15 +177,25 @@ final class FlowState {
     /** A restored pipeline does not start by itself: the original may still use the same databases and replication slots. */
     Optional<Settled> settled(Deployed deployed) {
         if (commanded(deployed.name()).get().isEmpty()) {
-            return Optional.of(
-                    new Settled(
-                            0,
-                            PipelineState.FAILED,
-                            0,
-                            Progress.NONE,
-                            "It was restored from a backup, without its state. `meridian flow replay` reads its sources again, which writes duplicates to topics and files that have its earlier results."));
+            return Optional.of(afterRestore(deployed));
         }
         return settled(deployed.name()).get().filter(each -> each.revision == deployed.deployment.revision());
+    }
+
+    private Settled afterRestore(Deployed deployed) {
+        if (deployed.deployment.goal() == Deployment.Goal.STOPPED) {
+            return new Settled(0, PipelineState.STOPPED, 0, Progress.NONE, "");
+        }
+        return checkpoint(deployed.name()).get().isPresent()
+                ? new Settled(
+                        0,
+                        PipelineState.PAUSED,
+                        0,
+                        Progress.NONE,
+                        RestoreAdvice.withState(
+                                deployed.pipeline,
+                                restoredWhole(deployed.name(), "").below().keySet()))
+                : new Settled(0, PipelineState.FAILED, 0, Progress.NONE, RestoreAdvice.withoutState(deployed.pipeline));
     }
 
     /** When a scheduled pipeline runs again. */
@@ -220,6 +257,14 @@ final class FlowState {
     void replace(Table.Txn txn, Optional<Deployment> expected, Deployment next) {
         if (!deployment(next.name()).get(txn).equals(expected)) {
             throw new Refusal("Pipeline \"" + next.name() + "\" was changed meanwhile; try again.");
+        }
+        boolean needsState = next.goal() != Deployment.Goal.STOPPED
+                && expected.filter(before -> before.generation() == next.generation())
+                        .isPresent();
+        if (needsState
+                && commanded(next.name()).get(txn).isEmpty()
+                && checkpoint(next.name()).get(txn).isEmpty()) {
+            throw new Refusal(RestoreAdvice.withoutState(find(next.name()).orElseThrow().pipeline));
         }
         deployment(next.name()).put(txn, next);
         commanded(next.name()).put(txn, true);

@@ -17,6 +17,7 @@ import meridian.cluster.Job;
 import meridian.cluster.Jobs;
 import meridian.command.ApiCall;
 import meridian.component.AdminAuth;
+import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
@@ -24,6 +25,7 @@ import meridian.component.NodeContext;
 import meridian.component.Pipelines;
 import meridian.component.Problem;
 import meridian.component.ResourceImpact;
+import meridian.component.RestoreFilter;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
@@ -67,6 +69,7 @@ final class RunningFlow implements RunningComponent {
         node.offer(WorkerPackage.class, workers.installation());
         node.offer(Connections.class, state::connections);
         node.offer(Pipelines.class, new Rescaler(state, statuses));
+        node.offer(RestoreFilter.class, new PipelineRestore(resources));
         Webhooks webhooks = new Webhooks(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()
@@ -156,6 +159,11 @@ final class RunningFlow implements RunningComponent {
                                         node.links().self() + " reports " + Formats.count(failing, "failing pipeline"),
                                         "Results are delayed until the cause is removed.")
                                 .with("meridian flow list", "Shows each pipeline's state and error.")));
+    }
+
+    @Override
+    public Optional<BackupSource> backupSource() {
+        return Optional.of(new PipelineSource(resources));
     }
 
     @Override

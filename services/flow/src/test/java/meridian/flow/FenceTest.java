@@ -47,7 +47,7 @@ class FenceTest {
     }
 
     @Test
-    void a_restored_pipeline_waits_for_a_command() {
+    void a_pipeline_that_was_restored_without_its_state_starts_only_by_a_replay() {
         Deployment restored = deploy("d");
         String text = "{name: d, sources: {a: {topic: a, columns: {id: int}}}, sinks: {a: {from: a, topic: b}}}";
         state.update(txn -> state.version("d", 1)
@@ -56,7 +56,10 @@ class FenceTest {
                         new Version(
                                 1, text, "", 0, "", "", new Plan(Map.of(), Map.of()), List.of(), Set.of(), Map.of())));
         assertThat(state.find("d").flatMap(state::settled).orElseThrow().error())
-                .contains("restored");
+                .contains("restored", "duplicates to topic b");
+        assertThatThrownBy(() -> state.update(
+                        txn -> state.replace(txn, Optional.of(restored), restored.with(Deployment.Goal.RUNNING))))
+                .hasMessageContaining("duplicates");
         state.update(txn -> state.replace(txn, Optional.of(restored), restored.replayed(-1)));
         assertThat(state.find("d").flatMap(state::settled)).isEmpty();
     }

@@ -1,7 +1,6 @@
 package meridian.flow;
 
 import static meridian.testkit.Await.await;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -43,12 +42,11 @@ class FlowContractTest extends ComponentContract {
 
     @Override
     protected void resumeAfterRestore(ClusterCommands commands) {
-        assertThat(commands.run("flow status copy")).contains("duplicates");
         Await.until(
                 "the topics are restored",
                 Duration.ofMinutes(5),
                 () -> !cluster().node(0).isRestoring());
-        commands.done("flow replay --detach copy");
+        commands.done("flow resume --detach copy");
     }
 
     @Override

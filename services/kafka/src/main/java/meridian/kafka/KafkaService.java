@@ -93,7 +93,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.feeds = new FeedRegistry(node, used::countDown);
         this.topics =
                 new LocalTopics(config.port(), used::countDown, () -> running().filter(_ -> !node.isRestoring()));
-        this.backups = new TopicSource(node.cluster(), registry, used::countDown, this::running);
+        this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
                 node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client), topics);

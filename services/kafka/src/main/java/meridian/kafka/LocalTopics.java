@@ -178,6 +178,14 @@ final class LocalTopics implements Topics, AutoCloseable {
     }
 
     @Override
+    public Map<Integer, Long> highWatermarks(String topic) {
+        return offsets(admin(), partitions(topic), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
+                .entrySet()
+                .stream()
+                .collect(Collectors.toMap(end -> end.getKey().partition(), Map.Entry::getValue));
+    }
+
+    @Override
     public Page read(Read request) {
         return await(running().call(BrokerApi.READ_MESSAGES, request));
     }
@@ -221,10 +229,15 @@ final class LocalTopics implements Topics, AutoCloseable {
     }
 
     static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
+        return offsets(admin, partitions, spec, IsolationLevel.READ_COMMITTED);
+    }
+
+    private static Map<TopicPartition, Long> offsets(
+            Admin admin, List<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         await(admin.listOffsets(
                                 partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)),
-                                new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                                new ListOffsetsOptions(isolation))
                         .all())
                 .forEach((partition, result) -> offsets.put(partition, result.offset()));
         return offsets;

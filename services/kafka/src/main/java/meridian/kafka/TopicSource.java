@@ -14,15 +14,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
-import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
+import meridian.component.Header;
+import meridian.component.NodeContext;
+import meridian.component.RestoreFilter;
 import meridian.component.Topics;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
@@ -57,6 +61,7 @@ final class TopicSource implements BackupSource {
             "retention.bytes",
             "-1");
 
+    private final NodeContext node;
     private final BrokerRegistry registry;
     private final Runnable start;
     private final Supplier<Optional<RunningBroker>> broker;
@@ -71,13 +76,15 @@ final class TopicSource implements BackupSource {
             List<Topics.Range> partitions,
             List<GroupBackup> groups) {}
 
-    TopicSource(Cluster cluster, BrokerRegistry registry, Runnable start, Supplier<Optional<RunningBroker>> broker) {
+    TopicSource(NodeContext node, BrokerRegistry registry, Runnable start, Supplier<Optional<RunningBroker>> broker) {
+        this.node = node;
         this.registry = registry;
         this.start = start;
         this.broker = broker;
-        this.appends = cluster.rpc(
-                Rpc.Spec.bulk("kafka-restore", Messages.class, Boolean.class),
-                messages -> await(running().call(BrokerApi.IMPORT, messages)));
+        this.appends = node.cluster()
+                .rpc(
+                        Rpc.Spec.bulk("kafka-restore", Messages.class, Boolean.class),
+                        messages -> await(running().call(BrokerApi.IMPORT, messages)));
     }
 
     @Override
@@ -162,7 +169,7 @@ final class TopicSource implements BackupSource {
         for (int partition = 0; partition < ranges.size(); partition++) {
             Topics.Range offsets = ranges.get(partition);
             PartitionReader.Range range = new PartitionReader.Range(name, partition, offsets.start(), offsets.end());
-            if (settings.getOrDefault("cleanup.policy", "").contains("compact")) {
+            if (isCompacted(settings)) {
                 copy(range, item);
             } else {
                 copyInSections(topic, range, item);
@@ -178,6 +185,10 @@ final class TopicSource implements BackupSource {
                                 .sum(),
                         "offset"),
                 Formats.count(groups.size(), "group")));
+    }
+
+    private static boolean isCompacted(Map<String, String> settings) {
+        return settings.getOrDefault("cleanup.policy", "").contains("compact");
     }
 
     private void copyInSections(TopicDescription topic, PartitionReader.Range all, Records out) {
@@ -209,6 +220,8 @@ final class TopicSource implements BackupSource {
     @Override
     public void restore(String name, Iterator<byte[]> records) {
         Description topic = JSON.decode().apply(records.next());
+        Optional<Predicate<List<Header>>> kept =
+                RestoreFilter.of(node).flatMap(filter -> filter.messages(name, isCompacted(topic.settings)));
         try (AdminLease lease = connect()) {
             Admin admin = lease.admin();
             recreate(admin, name, topic);
@@ -217,13 +230,23 @@ final class TopicSource implements BackupSource {
                         admin,
                         new TopicPartition(name, partition),
                         topic.partitions.get(partition),
-                        BackupSource.untilEmpty(records).iterator());
+                        BackupSource.untilEmpty(records)
+                                .filter(message -> kept.isEmpty() || kept.get().test(headers(message)))
+                                .iterator());
             }
             configure(admin, resource(name), RESTORING.keySet(), topic.settings);
             if (name.equals(topic.name)) {
                 topic.groups.forEach(group -> group.restore(admin, name));
             }
         }
+    }
+
+    private static List<Header> headers(byte[] message) {
+        return Stream.of(Messages.decode(message).headers())
+                .filter(header -> header.value() != null)
+                .map(header ->
+                        new Header(header.key(), Bytes.wrap(header.value()).toUtf8()))
+                .toList();
     }
 
     private void recreate(Admin admin, String name, Description topic) {

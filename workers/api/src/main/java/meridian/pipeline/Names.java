@@ -55,6 +55,11 @@ public record Names(String pipeline, long epoch) {
         return stagingTopic + ".position";
     }
 
+    /** The prefix of the marks that have a staged source's position after a restore, until the source commits a new one. */
+    public static String restoredPosition(String stagingTopic) {
+        return position(stagingTopic) + "/";
+    }
+
     public String rejects() {
         return prefix() + "rejects";
     }

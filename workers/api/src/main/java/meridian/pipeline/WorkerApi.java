@@ -16,7 +16,8 @@ public final class WorkerApi {
     /** Returns when the attempt has ended. */
     public static final Method<Launch, Outcome> RUN = new Method<>("run", Launch.class, Outcome.class);
 
-    public static final Method<Boolean, Progress> PROGRESS = new Method<>("progress", Boolean.class, Progress.class);
+    /** The argument is the time until which a backup suspends checkpoints. When a suspension ends, the worker takes one at once. */
+    public static final Method<Long, Progress> PROGRESS = new Method<>("progress", Long.class, Progress.class);
     /** Ends {@link #RUN} after a last checkpoint. With true it first emits the open windows, and cannot be resumed. */
     public static final Method<Boolean, Boolean> STOP = new Method<>("stop", Boolean.class, Boolean.class);
     /** Deletes checkpoints and replication slots. */
@@ -81,19 +82,21 @@ public final class WorkerApi {
      * One start of a worker.
      *
      * @param pipelineId unique among clusters too
+     * @param writer the id of the pipeline, or a new one for state that was restored from a backup
      * @param number the fencing token: greater than that of all earlier attempts
      * @param folder in a bucket; it has a subfolder for each attempt
      * @param startMillis by source: the timestamp at which it begins in its topic if it has no position
      */
     public record Attempt(
             String pipelineId,
+            String writer,
             long number,
             long epoch,
             String folder,
             Map<String, Long> startMillis,
             long transactionTimeoutMillis,
             int parallelism) {
-        public static final Attempt NONE = new Attempt("", 0, 0, "s3://none/none", Map.of(), 1, 1);
+        public static final Attempt NONE = new Attempt("", "", 0, 0, "s3://none/none", Map.of(), 1, 1);
     }
 
     /**
@@ -114,7 +117,12 @@ public final class WorkerApi {
             List<Connection> captured) {}
 
     /** @param openSinceMillis its Kafka transactions began no earlier */
-    public record Checkpoint(String pointer, long attempt, long millis, long openSinceMillis) {}
+    public record Checkpoint(String pointer, long attempt, long millis, long openSinceMillis) {
+        /** Returns Flink's id of the checkpoint, with which the name of its folder ends. */
+        public long number() {
+            return Long.parseLong(pointer.substring(pointer.lastIndexOf('-') + 1));
+        }
+    }
 
     public record Outcome(Ending ending, String error, Progress progress) {}
 

@@ -2,7 +2,6 @@ package meridian.worker;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,6 @@ final class PipelineRun {
     private static final Logger LOG = LoggerFactory.getLogger(PipelineRun.class);
     private static final String RESULTS = "results";
     private static final String WRITTEN = "written";
-    private static final Duration FIRST_CHECKPOINT = Duration.ofMillis(250);
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
     /** Sinks commit a moment after a checkpoint. What they have not committed by then is committed at the next start. */
     private static final Duration COMMIT_DELAY = Duration.ofSeconds(2);
@@ -56,6 +54,7 @@ final class PipelineRun {
     private final NodeClient node;
     private final ExternalFlink external;
     private final Monitor monitor;
+    private final CheckpointSchedule schedule;
     private final Connectors connectors;
     private final String results;
     /** Completes with whether to drain, or with the failure of another thread. */
@@ -65,13 +64,19 @@ final class PipelineRun {
 
     private @Nullable RunningJob job;
 
-    PipelineRun(WorkerApi.Launch launch, NodeClient node, Monitor monitor, CompletableFuture<Boolean> stop) {
+    PipelineRun(
+            WorkerApi.Launch launch,
+            NodeClient node,
+            Monitor monitor,
+            CheckpointSchedule schedule,
+            CompletableFuture<Boolean> stop) {
         this.launch = launch;
         this.attempt = launch.attempt();
         this.pipeline = PipelineFile.parse(launch.definition().text()).pipeline();
         this.node = node;
         this.external = new ExternalFlink(node, attempt);
         this.monitor = monitor;
+        this.schedule = schedule;
         this.stop = stop;
         this.connectors = new Connectors(pipeline, launch, node, monitor, stop::completeExceptionally);
         this.results = launch.marks().getOrDefault(RESULTS, attempt.folder() + "/" + attempt.number() + "/" + RESULTS);
@@ -154,9 +159,8 @@ final class PipelineRun {
         if (!launch.cluster().isEmpty()) {
             external.markSubmitted(running.id(), transactionsOpenSince, launch.cluster());
         }
-        // The first checkpoints come sooner, because results are not visible before one.
-        Duration pause = FIRST_CHECKPOINT;
-        while (await(running.result().copy().completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS))) {
+        while (await(
+                running.result().copy().completeOnTimeout(null, schedule.nextWaitMillis(), TimeUnit.MILLISECONDS))) {
             if (running.result().isDone()) {
                 monitor.update(running.awaitSuccess());
                 if (!pipeline.isBatch()) {
@@ -165,8 +169,8 @@ final class PipelineRun {
                 }
                 return true;
             }
-            if (checkpoint(running)) {
-                pause = Collections.min(List.of(pause.multipliedBy(2), pipeline.checkpoint()));
+            if (schedule.isDue(Machine.clock().unixMillis()) && checkpoint(running)) {
+                schedule.completed(pipeline.checkpoint());
                 if (monitor.setRunning()) {
                     LOG.info("Completed the first checkpoint");
                     Thread.ofVirtual().name("cleanup").start(this::cleanUpPeriodically);

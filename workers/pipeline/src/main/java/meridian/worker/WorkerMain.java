@@ -39,13 +39,17 @@ public final class WorkerMain {
         NodeClient node = new NodeClient(rpc);
         Monitor monitor = new Monitor();
         CompletableFuture<Boolean> stop = new CompletableFuture<>();
-        rpc.handle(WorkerApi.PROGRESS, _ -> monitor.progress());
+        CheckpointSchedule schedule = new CheckpointSchedule();
+        rpc.handle(WorkerApi.PROGRESS, suspendedUntil -> {
+            schedule.suspendUntil(suspendedUntil);
+            return monitor.progress();
+        });
         rpc.handle(WorkerApi.STOP, stop::complete);
         serve(rpc, WorkerApi.CHECK, WorkerMain::check);
         serve(rpc, WorkerApi.PREVIEW, request -> preview(request, node));
         serve(rpc, WorkerApi.RUN, launch -> {
             connect(launch.environment());
-            return new PipelineRun(launch, node, monitor, stop).run();
+            return new PipelineRun(launch, node, monitor, schedule, stop).run();
         });
         serve(rpc, WorkerApi.CLEAN_UP, launch -> {
             connect(launch.environment());

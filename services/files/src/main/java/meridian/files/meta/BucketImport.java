@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.ByteReader;
@@ -59,22 +60,24 @@ public final class BucketImport {
         return new KeyValue(Bytes.EMPTY, value, 0, 0, 0, 0);
     }
 
-    public void run() {
+    /** Restores the versions whose keys pass the test. */
+    public void run(Predicate<String> keys) {
         Stream.generate(() -> records)
                 .takeWhile(Iterator::hasNext)
-                .map(_ -> stage())
+                .map(_ -> stage(keys))
                 .flatMap(Optional::stream)
                 .gather(Gatherers.mapConcurrent(COMMITS_AT_ONCE, this::commit))
                 .forEach(_ -> {});
     }
 
     /** Reads one version, and writes its blobs. */
-    private Optional<Staged> stage() {
+    private Optional<Staged> stage(Predicate<String> keys) {
         ByteReader in = new ByteReader(records.next());
         ObjectName name = new ObjectName(bucket.name(), in.text());
         boolean newest = in.bool();
         ObjectVersion version = withOwnBody(name, ObjectVersion.of(row(in.bytes())));
-        boolean wanted = objects.find(name, version.id()).isEmpty();
+        boolean wanted =
+                keys.test(name.key()) && objects.find(name, version.id()).isEmpty();
         Optional<Manifest> body = Optional.empty();
         List<BodyPart> parts = new ArrayList<>();
         for (ByteReader next = new ByteReader(records.next()); next.hasMore(); next = new ByteReader(records.next())) {

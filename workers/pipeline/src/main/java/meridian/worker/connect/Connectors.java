@@ -120,12 +120,12 @@ public final class Connectors {
         CompletableFuture<Boolean> connected = new CompletableFuture<>();
         CompletableFuture<?> done = retry(part, () -> sharesWatermark && connected.isDone(), () -> {
             node.checkFence();
-            try (StagingTopic staging = new StagingTopic(
-                    kafka, topic, launch.attempt().transactionTimeoutMillis(), watch::extractorAdvanced, () -> {
+            try (StagingTopic staging =
+                    new StagingTopic(kafka, topic, launch.attempt(), watch::extractorAdvanced, () -> {
                         listener.recovered(part);
                         connected.complete(true);
                     })) {
-                staging.recover();
+                staging.recover(launch.marks());
                 if (!source.isBounded() || staging.position().isEmpty()) {
                     Extractor.of(name, source, input, launch.environment(), node, slot)
                             .run(staging);

@@ -3,14 +3,20 @@ package meridian.worker.connect;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import meridian.base.Bytes;
 import meridian.pipeline.Names;
+import meridian.pipeline.WorkerApi;
+import meridian.pipeline.WriteStamp;
 import meridian.worker.common.KafkaClients;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a source's records and its position in one Kafka transaction, so that each record is staged once. */
@@ -24,25 +30,43 @@ final class StagingTopic implements Staging, AutoCloseable {
     private final KafkaProducer<byte[], byte[]> producer;
     private final NavigableMap<String, String> state = new ConcurrentSkipListMap<>();
     private final Map<String, String> saved = new HashMap<>();
+    private WriteStamp stamp;
     private boolean inTransaction;
 
-    StagingTopic(
-            KafkaClients kafka, String topic, long transactionTimeoutMillis, Runnable onAdvance, Runnable onCommit) {
+    StagingTopic(KafkaClients kafka, String topic, WorkerApi.Attempt attempt, Runnable onAdvance, Runnable onCommit) {
         this.kafka = kafka;
         this.topic = topic;
+        this.stamp = new WriteStamp(attempt.writer(), attempt.number(), 0);
         this.onAdvance = onAdvance;
         this.onCommit = onCommit;
-        this.producer = kafka.producer(
-                Map.of("transactional.id", topic, "transaction.timeout.ms", Long.toString(transactionTimeoutMillis)));
+        this.producer = kafka.producer(Map.of(
+                "transactional.id",
+                topic,
+                "transaction.timeout.ms",
+                Long.toString(attempt.transactionTimeoutMillis())));
     }
 
     /** Fences the previous producer, and then reads what it has committed. */
-    void recover() {
+    void recover(Map<String, String> marks) {
+        String restored = Names.restoredPosition(topic);
+        marks.forEach((key, value) -> {
+            if (key.startsWith(restored)) {
+                saved.put(key.substring(restored.length()), value);
+            }
+        });
         producer.initTransactions();
-        kafka.read(Names.position(topic), Integer.MAX_VALUE)
-                .forEach(message -> saved.put(
-                        Bytes.wrap(message.key()).toUtf8(),
-                        Bytes.wrap(message.value()).toUtf8()));
+        for (ConsumerRecord<byte[], byte[]> message : kafka.read(Names.position(topic), Integer.MAX_VALUE)) {
+            saved.put(
+                    Bytes.wrap(message.key()).toUtf8(),
+                    Bytes.wrap(message.value()).toUtf8());
+            // A source that is retried within one attempt continues its sequence.
+            stamp = Optional.ofNullable(message.headers().lastHeader(WriteStamp.HEADER))
+                    .flatMap(
+                            header -> WriteStamp.find(Bytes.wrap(header.value()).toUtf8()))
+                    .filter(last -> last.isAtOrAfter(stamp))
+                    .map(WriteStamp::next)
+                    .orElse(stamp);
+        }
         state.putAll(saved);
     }
 
@@ -65,6 +89,11 @@ final class StagingTopic implements Staging, AutoCloseable {
     @Override
     public void commitUnconfirmed(String position) {
         state.put(POSITION, position);
+        if (inTransaction) {
+            // The position is written even if it is unchanged, since its stamp tells a backup which records are
+            // committed.
+            saved.remove(POSITION);
+        }
         state.forEach((key, value) -> {
             if (!value.equals(saved.put(key, value))) {
                 send(Names.position(topic), Bytes.utf8(key).array(), value);
@@ -73,6 +102,7 @@ final class StagingTopic implements Staging, AutoCloseable {
         if (inTransaction) {
             producer.commitTransaction();
             inTransaction = false;
+            stamp = stamp.next();
         }
         onCommit.run();
     }
@@ -82,7 +112,13 @@ final class StagingTopic implements Staging, AutoCloseable {
             producer.beginTransaction();
             inTransaction = true;
         }
-        producer.send(new ProducerRecord<>(to, 0, key, Bytes.utf8(value).array()));
+        producer.send(new ProducerRecord<>(
+                to,
+                0,
+                key,
+                Bytes.utf8(value).array(),
+                List.of(new RecordHeader(
+                        WriteStamp.HEADER, Bytes.utf8(stamp.text()).array()))));
     }
 
     @Override

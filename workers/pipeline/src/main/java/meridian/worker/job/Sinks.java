@@ -15,6 +15,7 @@ import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
+import meridian.pipeline.WriteStamp;
 import meridian.worker.common.Folders;
 import meridian.worker.common.KafkaClients;
 import org.apache.flink.api.common.serialization.SerializationSchema;
@@ -43,6 +44,7 @@ import org.apache.flink.table.data.util.RowDataUtil;
 import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to topics and buckets, with a two-phase commit at each checkpoint. */
@@ -71,26 +73,45 @@ public final class Sinks {
         String id = job.stateId(
                 "uncommitted output of " + part + " to " + sink.output().describe(),
                 List.of(sink.fileFormat(), sink.compact().map(_ -> type)));
-        DataStreamSink<RowData> written = rows.sinkTo(
-                switch (sink.output()) {
-                    case Output.Topic topic -> topic(part, topic.name(), type, messageKey(type, sink.key()));
-                    case Output.Staged staged ->
-                        topic(part, names.staging(name, staged), type, Optional.of(new Rows.Json(type, sink.key())));
-                    case Output.Files files ->
-                        files(name, sink, new Path(files.location().toString()), type);
-                });
-        return written.name(part).uid(id).setParallelism(rows.getParallelism());
+        DataStreamSink<RowData> written = stamped(part, rows)
+                .sinkTo(
+                        switch (sink.output()) {
+                            case Output.Topic topic -> topic(part, topic.name(), type, messageKey(type, sink.key()));
+                            case Output.Staged staged ->
+                                topic(
+                                        part,
+                                        names.staging(name, staged),
+                                        type,
+                                        Optional.of(new Rows.Json(type, sink.key())));
+                            case Output.Files files ->
+                                files(name, sink, new Path(files.location().toString()), type);
+                        });
+        return written.name(part)
+                .uid(sink.output() instanceof Output.Files ? id : topicSinkId(id))
+                .setParallelism(rows.getParallelism());
+    }
+
+    private DataStream<RowData> stamped(String part, DataStream<RowData> rows) {
+        return JobBuilder.chained(rows, rows.filter(new Stamper(attempt.writer(), attempt.number())))
+                .uid("stamps of " + part);
+    }
+
+    /** After a restore the sink gets a new id, and so no state: it would commit transactions that the new brokers do not know. */
+    private String topicSinkId(String id) {
+        return id + " " + attempt.writer();
     }
 
     void writeRejects(String source, DataStream<RowData> rows) {
         String part = Progress.source(source);
-        rows.sinkTo(topic(
+        stamped(part, rows)
+                .sinkTo(topic(
                         part,
                         pipeline.source(source).rejects().orElse(names.rejects()),
                         ((InternalTypeInfo<RowData>) rows.getType()).toRowType(),
                         Optional.empty()))
                 .name("rejects")
-                .uid("rejects of " + part);
+                .uid(topicSinkId("rejects of " + part))
+                .setParallelism(rows.getParallelism());
     }
 
     /** The value of a single column, or a JSON object. */
@@ -127,8 +148,11 @@ public final class Sinks {
                 RowData row, KafkaRecordSerializationSchema.KafkaSinkContext context, Long eventTime) {
             return new ProducerRecord<>(
                     topic,
+                    null,
                     key == null ? null : key.serialize(row),
-                    RowDataUtil.isAccumulateMsg(row) ? value.serialize(row) : null);
+                    RowDataUtil.isAccumulateMsg(row) ? value.serialize(row) : null,
+                    List.of(new RecordHeader(
+                            WriteStamp.HEADER, Bytes.utf8(Stamper.current()).array())));
         }
 
         @Override
@@ -140,8 +164,10 @@ public final class Sinks {
     /** Files are closed at each checkpoint: Flink's S3 file system loses the end of a file that stays open. */
     private FileSink<RowData> files(String name, Sink sink, Path folder, RowType type) {
         Partitions partitions = new Partitions(sink.partitionBy(), new Rows.Json(type, sink.partitionBy()));
-        OutputFileConfig naming = new OutputFileConfig(
-                filePrefix(pipeline, name), "." + sink.fileFormat().name().toLowerCase(Locale.ROOT));
+        String prefix = filePrefix(pipeline, name);
+        String suffix = "." + sink.fileFormat().name().toLowerCase(Locale.ROOT);
+        OutputFileConfig naming =
+                sink.compact().isPresent() ? new OutputFileConfig(prefix, suffix) : new StampedNames(prefix, suffix);
         if (sink.fileFormat() == Format.JSON) {
             Rows.Json json = new Rows.Json(type);
             return FileSink.<RowData>forRowFormat(folder, (row, out) -> {
@@ -165,6 +191,18 @@ public final class Sinks {
                                 .build(),
                         new RecordWiseFileCompactor<>(path -> new ParquetFile(type, path))));
         return builder.build();
+    }
+
+    /** Puts the stamp into the name of each new file. */
+    private static final class StampedNames extends OutputFileConfig {
+        StampedNames(String prefix, String suffix) {
+            super(prefix, suffix);
+        }
+
+        @Override
+        public String getPartPrefix() {
+            return super.getPartPrefix() + "-" + Stamper.current();
+        }
     }
 
     private static String filePrefix(Pipeline pipeline, String sink) {
