@@ -2,6 +2,7 @@ package meridian.component;
 
 import java.io.InputStream;
 import java.util.List;
+import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.server.PortConfig;
 
@@ -29,6 +30,9 @@ public interface Buckets {
 
     /** The keys with this prefix, in order. With a delimiter, those that have it after the prefix end there. */
     List<String> list(String bucket, String prefix, String delimiter, int limit);
+
+    /** Whether there is an unfinished multipart upload whose key has this prefix and passes the test. */
+    boolean hasUpload(String bucket, String prefix, Predicate<String> keys);
 
     void put(String bucket, String key, InputStream content, long size);
 

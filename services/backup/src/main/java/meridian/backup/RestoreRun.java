@@ -1,11 +1,13 @@
 package meridian.backup;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.locks.LockSupport;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.component.BackupSource;
@@ -21,6 +23,8 @@ import org.slf4j.LoggerFactory;
 /** Restores items into the running cluster. */
 record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
+    private static final int FIRST_ITEM_RETRIES = 5;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private BackupSource source(String kind) {
         return node.use(BackupSources.class).all().stream()
@@ -43,7 +47,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         Map<String, String> errors = new TreeMap<>();
         for (Manifest.Item item : missing) {
             try {
-                restore(repository, item, item.name());
+                restoreInOrder(repository, item);
                 state.fenced(task, txn -> state.restored(item).put(txn, true));
             } catch (ExecutionException | RuntimeException e) {
                 meter.requireWanted();
@@ -52,6 +56,22 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
             }
         }
         Refusal.unless(errors.isEmpty(), String.join(" ", errors.values()));
+    }
+
+    /** An item that is restored after those that depend on it may be useless, so it is retried at once. */
+    private void restoreInOrder(Repository repository, Manifest.Item item)
+            throws InterruptedException, ExecutionException {
+        for (int retries = source(item.kind()).isCopiedFirst() ? FIRST_ITEM_RETRIES : 0; retries > 0; retries--) {
+            try {
+                restore(repository, item, item.name());
+                return;
+            } catch (ExecutionException | RuntimeException e) {
+                meter.requireWanted();
+                LOG.debug("Failed to restore {}", item.title(), e);
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            }
+        }
+        restore(repository, item, item.name());
     }
 
     void restoreItem(Repository repository) throws InterruptedException, ExecutionException {

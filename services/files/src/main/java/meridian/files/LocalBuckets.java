@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.component.Buckets;
 import meridian.files.meta.Bucket;
@@ -65,6 +66,17 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
                                 .limit(limit)
                                 .toList())
                 : List.of();
+    }
+
+    @Override
+    public boolean hasUpload(String bucket, String prefix, Predicate<String> keys) {
+        Listings.Query query = new Listings.Query(new ObjectName(bucket, prefix), "", "");
+        return request(
+                "list the uploads of bucket \"" + bucket + "\"",
+                () -> objects.listings()
+                        .uploads(query, "")
+                        .map(Listings.Item::key)
+                        .anyMatch(keys));
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.Poll;
 import meridian.component.BackupSource;
@@ -181,12 +182,7 @@ final class CheckpointCopy {
     boolean finishIfCommitted() {
         Written copy = Objects.requireNonNull(written);
         try {
-            // Nothing but the next checkpoint or an orderly stop shows that files are committed.
-            Refusal.unless(
-                    copy.saved.limits().folders().isEmpty()
-                            || !isCurrent()
-                            || state.find(name()).flatMap(state::settled).isPresent(),
-                    "It completes no checkpoint.");
+            copy.saved.limits().folders().forEach(this::requireUploaded);
             copy.ends.forEach(this::requireStable);
             deployed.pipeline().sinks().forEach((sink, each) -> {
                 if (each.output() instanceof Output.Keys keys) {
@@ -209,6 +205,18 @@ final class CheckpointCopy {
 
     String awaited() {
         return awaited;
+    }
+
+    /** The uploads that earlier attempts have left belong to no checkpoint. */
+    private void requireUploaded(String folder, WriteStamp limit) {
+        String[] bucketAndPrefix = folder.split("/", 2);
+        WriteStamp first = new WriteStamp(limit.writer(), limit.attempt(), 0);
+        Predicate<String> inCheckpoint = key -> WriteStamp.find(key)
+                .filter(stamp -> stamp.isAtOrAfter(first) && !stamp.isAtOrAfter(limit))
+                .isPresent();
+        Refusal.unless(
+                !resources.buckets().hasUpload(bucketAndPrefix[0], bucketAndPrefix[1], inCheckpoint),
+                "Its files in " + folder + " are not committed.");
     }
 
     /** The backup of a topic ends at its oldest open transaction. */

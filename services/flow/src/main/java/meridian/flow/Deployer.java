@@ -68,6 +68,7 @@ final class Deployer {
                         && !each.pipeline().isBatch()
                         && each.deployment().goal() != Deployment.Goal.STOPPED)
                 .map(each -> each.version().plan());
+        before.filter(_ -> kept.isPresent()).ifPresent(state::requireState);
         List<String> lost = kept.map(old -> old.stateNotIn(plan)).orElse(List.of());
         if (apply && !lost.isEmpty() && !request.discardState()) {
             throw new Refusal("This change would lose state:\n  " + String.join("\n  ", lost)

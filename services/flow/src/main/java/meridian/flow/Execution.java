@@ -163,6 +163,8 @@ final class Execution implements Supervisor.Program {
                                         .state()
                                         .checkpointsSuspendedUntil()
                                         .get()
+                                        .filter(_ -> RestoreAdvice.obstacle(deployed.pipeline())
+                                                .isEmpty())
                                         .orElse(0L))
                         .thenAccept(this::report);
             }

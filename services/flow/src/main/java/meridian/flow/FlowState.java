@@ -15,9 +15,11 @@ import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
 import meridian.cluster.Table;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Progress;
+import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Refusal;
 
@@ -109,6 +111,10 @@ final class FlowState {
         return new JsonRow<>(state, RUNS + "checkpoints-suspended-until", Long.class);
     }
 
+    JsonRow<Boolean> missingInBackup(String name) {
+        return new JsonRow<>(state, epochOf(name) + "missing-in-backup", Boolean.class);
+    }
+
     /** It is set when the restore of a cluster reaches the first topic or bucket. */
     JsonRow<Boolean> restoringOutput() {
         return new JsonRow<>(state, RUNS + "restoring-output", Boolean.class);
@@ -194,8 +200,32 @@ final class FlowState {
                         Progress.NONE,
                         RestoreAdvice.withState(
                                 deployed.pipeline,
-                                restoredWhole(deployed.name(), "").below().keySet()))
+                                restoredWhole(deployed.name(), "").below().keySet(),
+                                repeatedOutputs()))
                 : new Settled(0, PipelineState.FAILED, 0, Progress.NONE, RestoreAdvice.withoutState(deployed.pipeline));
+    }
+
+    /** Returns the outputs to which restored pipelines write results a second time. */
+    private List<Output> repeatedOutputs() {
+        return all().stream()
+                .filter(each -> each.deployment.goal() != Deployment.Goal.STOPPED)
+                .flatMap(each -> each.pipeline.sinks().values().stream()
+                        .map(Sink::output)
+                        .filter(output -> writer(each.name()).get().isEmpty()
+                                || output instanceof Output.Keys
+                                || (output instanceof Output.Topic topic
+                                        && restoredWhole(each.name(), topic.name())
+                                                .get()
+                                                .isPresent())))
+                .toList();
+    }
+
+    /** Refuses to continue a pipeline that was restored without its state, which would silently be a replay. */
+    void requireState(Deployed deployed) {
+        Refusal.unless(
+                commanded(deployed.name()).get().isPresent()
+                        || checkpoint(deployed.name()).get().isPresent(),
+                RestoreAdvice.withoutState(deployed.pipeline));
     }
 
     /** When a scheduled pipeline runs again. */
@@ -261,10 +291,8 @@ final class FlowState {
         boolean needsState = next.goal() != Deployment.Goal.STOPPED
                 && expected.filter(before -> before.generation() == next.generation())
                         .isPresent();
-        if (needsState
-                && commanded(next.name()).get(txn).isEmpty()
-                && checkpoint(next.name()).get(txn).isEmpty()) {
-            throw new Refusal(RestoreAdvice.withoutState(find(next.name()).orElseThrow().pipeline));
+        if (needsState) {
+            find(next.name()).ifPresent(this::requireState);
         }
         deployment(next.name()).put(txn, next);
         commanded(next.name()).put(txn, true);

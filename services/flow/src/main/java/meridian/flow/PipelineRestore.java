@@ -15,13 +15,20 @@ import meridian.component.RestoreFilter;
 import meridian.pipeline.Names;
 import meridian.pipeline.WorkerApi;
 import meridian.server.streaming.PieceInput;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Restores what {@link PipelineSource} has saved, and keeps later output out of the restored topics and buckets. */
 record PipelineRestore(Resources resources) implements RestoreFilter {
+    private static final Logger LOG = LoggerFactory.getLogger(PipelineRestore.class);
+
     void restore(String name, Iterator<byte[]> records) {
         FlowState state = resources.state();
         SavedPipeline saved = SavedPipeline.JSON.decode().apply(records.next());
         if (!saveLimits(name, saved)) {
+            LOG.warn(
+                    "Discarding the checkpoint of pipeline {}: it was changed during the backup, or its sinks were restored first",
+                    name);
             return;
         }
         resources.buckets().create(Buckets.SYSTEM);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import meridian.base.Poll;
+import meridian.base.Ticker;
 import meridian.cluster.Job;
 import meridian.component.BackupSource;
 import meridian.raft.Failures;
@@ -23,13 +24,16 @@ import org.slf4j.LoggerFactory;
  * written. The sinks also have later output, which {@link PipelineRestore} recognizes by its {@link WriteStamp}.
  * </ol>
  *
- * <p>A pipeline that cannot be copied is listed with the reason. One user's failing pipeline must not make every backup partial.
+ * <p>A pipeline that cannot be copied is listed with the reason, and the status warns of it. One user's failing pipeline must not make every backup partial.
  */
 record PipelineSource(Resources resources) implements BackupSource {
     private static final Logger LOG = LoggerFactory.getLogger(PipelineSource.class);
 
     /** The suspension is renewed during the copy, so it ends soon after a failure of this node. */
     private static final Duration SUSPENSION = Duration.ofSeconds(30);
+
+    /** No copy begins after this time, since the results of all pipelines are delayed meanwhile. */
+    private static final Duration COPY_TIMEOUT = Duration.ofMinutes(5);
 
     private static final Duration COMMIT_TIMEOUT = Duration.ofMinutes(2);
     private static final int COPIES_MAX = 20;
@@ -69,7 +73,12 @@ record PipelineSource(Resources resources) implements BackupSource {
             suspendCheckpoints(Duration.ZERO);
         }
         Poll.until(COMMIT_TIMEOUT, () -> {
-            copies.removeIf(CheckpointCopy::finishIfCommitted);
+            for (CheckpointCopy copy : List.copyOf(copies)) {
+                if (copy.finishIfCommitted()) {
+                    copies.remove(copy);
+                    setMissing(copy, false);
+                }
+            }
             return copies.isEmpty();
         });
         copies.forEach(copy -> exclude(copy, copy.awaited(), items));
@@ -77,11 +86,16 @@ record PipelineSource(Resources resources) implements BackupSource {
 
     /** A checkpoint that was under way at the suspension still completes, and replaces the one that is being copied. */
     private void copyUntilCurrent(List<CheckpointCopy> copies, Items items) {
+        Ticker ticker = resources.node().ports().ticker();
+        long start = ticker.nanos();
         List<CheckpointCopy> outdated = List.copyOf(copies);
         for (int round = 1; !outdated.isEmpty(); round++) {
             for (CheckpointCopy copy : outdated) {
                 try {
                     Refusal.unless(round <= COPIES_MAX, "Its checkpoint keeps changing.");
+                    Refusal.unless(
+                            ticker.since(start).compareTo(COPY_TIMEOUT) < 0,
+                            "Copying the checkpoints took too long; see backup.rate.");
                     copy.write(items);
                 } catch (Refusal e) {
                     copies.remove(copy);
@@ -93,9 +107,18 @@ record PipelineSource(Resources resources) implements BackupSource {
         }
     }
 
-    private static void exclude(CheckpointCopy copy, String reason, Items items) {
+    private void exclude(CheckpointCopy copy, String reason, Items items) {
         LOG.warn("The backup lacks the state of pipeline {}. {}", copy.name(), reason);
         items.exclude(copy.name(), "its state. " + reason);
+        setMissing(copy, true);
+    }
+
+    private void setMissing(CheckpointCopy copy, boolean missing) {
+        resources.state().update(txn -> {
+            if (resources.state().deployment(copy.name()).get(txn).isPresent()) {
+                resources.state().missingInBackup(copy.name()).put(txn, missing);
+            }
+        });
     }
 
     private void suspendCheckpoints(Duration duration) {

@@ -28,13 +28,42 @@ final class RestoreAdvice {
         return Optional.empty();
     }
 
-    /** @param compacted the topics that have kept their output from after the checkpoint */
-    static String withState(Pipeline pipeline, Set<String> compacted) {
+    /**
+     * @param compacted the topics that have kept their output from after the checkpoint
+     * @param repeated where restored pipelines write results a second time
+     */
+    static String withState(Pipeline pipeline, Set<String> compacted, List<Output> repeated) {
+        List<String> sources = pipeline.sources().keySet().stream()
+                .filter(name -> repeated.stream()
+                        .anyMatch(output -> reads(pipeline.source(name).input(), output)))
+                .toList();
         return "It was restored from a backup. `meridian flow resume " + pipeline.name()
                 + "` continues at its checkpoint"
                 + (compacted.isEmpty()
                         ? "."
-                        : ", and can write duplicates to compacted topics: " + String.join(", ", compacted) + ".");
+                        : ", and can write duplicates to compacted topics: " + String.join(", ", compacted) + ".")
+                + (sources.isEmpty()
+                        ? ""
+                        : " Another pipeline can write duplicates to its sources: " + String.join(", ", sources) + ".");
+    }
+
+    private static boolean reads(Input input, Output output) {
+        return switch (output) {
+            case Output.Topic written ->
+                input instanceof Input.Topic read && read.name().equals(written.name());
+            case Output.Files written ->
+                input instanceof Input.Files read
+                        && overlap(read.location().prefix(), written.location().prefix());
+            case Output.Keys written ->
+                input instanceof Input.Keys read
+                        && read.space().equals(written.space())
+                        && overlap(read.prefix(), written.prefix());
+            case Output.Cache _, Output.Jdbc _ -> false;
+        };
+    }
+
+    private static boolean overlap(String prefix, String other) {
+        return prefix.startsWith(other) || other.startsWith(prefix);
     }
 
     static String withoutState(Pipeline pipeline) {

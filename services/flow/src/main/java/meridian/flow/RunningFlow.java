@@ -57,6 +57,9 @@ final class RunningFlow implements RunningComponent {
     /** Failed and unassigned pipelines. Only the leader counts them. */
     private volatile long orphans;
 
+    /** Pipelines whose state the last backup failed to copy. Only the leader counts them. */
+    private volatile long missingInBackup;
+
     private record Details(@Nullable String listen, long pipelines) {}
 
     RunningFlow(FlowConfig config, NodeContext node) {
@@ -111,7 +114,13 @@ final class RunningFlow implements RunningComponent {
                 .filter(each -> isOn(each, node.links().self()))
                 .forEach(each -> runners.computeIfAbsent(each.name(), name -> new Runner(name, resources, workers)));
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
-        orphans = !node.store().group().leader().equals(Optional.of(node.links().self()))
+        boolean leads =
+                node.store().group().leader().equals(Optional.of(node.links().self()));
+        missingInBackup = all.stream()
+                .filter(each ->
+                        leads && state.missingInBackup(each.name()).get().orElse(false))
+                .count();
+        orphans = !leads
                 ? 0
                 : all.stream()
                         .filter(each -> state.settled(each)
@@ -151,6 +160,12 @@ final class RunningFlow implements RunningComponent {
         ComponentStatus status = new ComponentStatus(now, summary)
                 .withDetails(new Details(
                         server.map(each -> each.address().toString()).orElse(null), running));
+        if (missingInBackup > 0) {
+            status = status.with(Problem.warning(
+                            "The last backup lacks the state of " + Formats.count(missingInBackup, "pipeline"),
+                            "After a restore, a replay would write duplicates. `backup show` has the reason.")
+                    .with("meridian backup now", "Tries again."));
+        }
         long failing = failing();
         return Optional.of(
                 failing == 0

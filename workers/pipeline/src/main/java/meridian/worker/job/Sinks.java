@@ -86,9 +86,7 @@ public final class Sinks {
                             case Output.Files files ->
                                 files(name, sink, new Path(files.location().toString()), type);
                         });
-        return written.name(part)
-                .uid(sink.output() instanceof Output.Files ? id : topicSinkId(id))
-                .setParallelism(rows.getParallelism());
+        return written.name(part).uid(sinkId(id)).setParallelism(rows.getParallelism());
     }
 
     private DataStream<RowData> stamped(String part, DataStream<RowData> rows) {
@@ -96,9 +94,9 @@ public final class Sinks {
                 .uid("stamps of " + part);
     }
 
-    /** After a restore the sink gets a new id, and so no state: it would commit transactions that the new brokers do not know. */
-    private String topicSinkId(String id) {
-        return id + " " + attempt.writer();
+    /** After a restore a sink gets a new id, and so no state: it would commit transactions and uploads that the new cluster does not know. */
+    private String sinkId(String id) {
+        return attempt.writer().equals(attempt.pipelineId()) ? id : id + " " + attempt.writer();
     }
 
     void writeRejects(String source, DataStream<RowData> rows) {
@@ -110,7 +108,7 @@ public final class Sinks {
                         ((InternalTypeInfo<RowData>) rows.getType()).toRowType(),
                         Optional.empty()))
                 .name("rejects")
-                .uid(topicSinkId("rejects of " + part))
+                .uid(sinkId("rejects of " + part))
                 .setParallelism(rows.getParallelism());
     }
 
