@@ -337,6 +337,13 @@ groups:
         annotations:
           summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} are below their minimum ISR"
           description: "They reject writes with acks=all. Bring back the missing nodes: `./meridian status`, `./meridian kafka topic describe TOPIC`."
+      - alert: MeridianKafkaPartitionsOffline
+        expr: max by (cluster) (meridian_kafka_partitions_offline) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $value }} Kafka partitions have no leader"
+          description: "They can be neither read nor written. Bring back the missing nodes: `./meridian status`."
       - alert: MeridianKafkaUnderReplicated
         expr: meridian_kafka_partitions_under_replicated > 0
         for: 5m

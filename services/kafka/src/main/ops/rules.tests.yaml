@@ -13,6 +13,16 @@ tests:
         eval_time: 33m
         exp_samples: [{labels: '{alertname="MeridianKafkaRefusesMessages"}', value: 1}]
 
+  - name: partitions of Kafka are offline
+    interval: 1m
+    input_series:
+      - {series: 'meridian_kafka_partitions_offline{cluster="c", instance="n1"}', values: '0x30 2x30'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 33m
+        exp_samples: [{labels: '{alertname="MeridianKafkaPartitionsOffline"}', value: 1}]
+
   - name: a replica of Kafka is missing
     interval: 1m
     input_series:

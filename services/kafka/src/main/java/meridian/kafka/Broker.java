@@ -93,8 +93,9 @@ final class Broker implements AutoCloseable {
             long bytesIn,
             long bytesOut,
             boolean delayed,
-            int internalReplicas) {
-        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX);
+            int internalReplicas,
+            long offline) {
+        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0);
     }
 
     /** Wired as in Kafka's own main class, which does not expose them. */
@@ -237,7 +238,16 @@ final class Broker implements AutoCloseable {
                 all.get(6),
                 all.get(7),
                 delayed,
-                internalReplicas());
+                internalReplicas(),
+                offlinePartitions());
+    }
+
+    /** Counts the partitions of the whole cluster that have no leader. */
+    private long offlinePartitions() {
+        return broker.metadataCache().currentImage().topics().topicsByName().values().stream()
+                .flatMap(topic -> topic.partitions().values().stream())
+                .filter(partition -> !partition.hasLeader())
+                .count();
     }
 
     private int internalReplicas() {

@@ -25,6 +25,10 @@ final class KafkaMetrics {
                         "meridian.kafka.partitions.under.min.isr",
                         "Partitions that this node leads and that refuse writes because too few replicas are in sync",
                         Broker.Load::underMinIsr)
+                .gauge(
+                        "meridian.kafka.partitions.offline",
+                        "Partitions of the cluster that have no leader",
+                        Broker.Load::offline)
                 .gauge("meridian.kafka.size.bytes", "Size of all messages on this node", Broker.Load::bytes)
                 .counter("meridian.kafka.messages.in", "Messages produced to this node", Broker.Load::messagesIn)
                 .counter("meridian.kafka.bytes.in", "Bytes produced to this node", Broker.Load::bytesIn)

@@ -340,13 +340,20 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         .filter(own -> own.replication().isTooLow(brokers, now))
                         .isPresent();
         ComponentStatus status = new ComponentStatus(
-                now.underReplicated() == 0 && down.isEmpty() && !lacksReplicas
+                now.underReplicated() == 0 && now.offline() == 0 && down.isEmpty() && !lacksReplicas
                         ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " under-replicated"
+                        + (now.offline() == 0 ? "" : "; " + now.offline() + " offline")
                         + (lacksReplicas ? "; topics lack replicas on the new brokers" : "")
                         + (down.isEmpty() ? "" : "; unreachable: " + down));
+        if (now.offline() > 0) {
+            status = status.with(Problem.critical(
+                            "Kafka has offline partitions",
+                            "They can be neither read nor written until a node with an in-sync replica is back.")
+                    .with("meridian kafka topic list", "Shows the topics."));
+        }
         return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
                 ? status
                 : status.with(Problem.warning(

@@ -3,8 +3,10 @@ package meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.config.ConfigResource;
@@ -48,6 +50,15 @@ class ClusterGrowthTest {
                             .containsExactly(single ? "1" : "2");
                 }
             }
+
+            cluster.kill(0);
+            Await.until(
+                    "the partitions of the single replica are reported",
+                    () -> cluster.node(1)
+                            .use(NodeReport.class)
+                            .status()
+                            .toString()
+                            .contains("Kafka has offline partitions"));
         }
     }
 }
