@@ -45,8 +45,11 @@ public interface BackupSource {
         /** The item is as of now. It is left out of the backup unless it is finished. */
         Item begin(String name);
 
-        /** Records an item whose owner has turned its backups off. */
+        /** Records an item whose settings keep it out of backups. */
         void exclude(String name, String reason);
+
+        /** Records an item that could not be copied this time. The backup still counts as complete, but the status warns of it. */
+        void fail(String name, String reason);
     }
 
     /** An item that is being written. */

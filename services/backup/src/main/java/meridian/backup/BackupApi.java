@@ -36,7 +36,12 @@ public final class BackupApi {
         static final Progress NONE = new Progress("", 0, 0);
     }
 
-    /** @param largest the largest items */
+    /**
+     * @param items all that it lists
+     * @param notIncluded those without data
+     * @param failed those without data that should have been included
+     * @param largest the largest items
+     */
     public record Summary(
             String name,
             String location,
@@ -46,5 +51,7 @@ public final class BackupApi {
             long uploadedBytes,
             boolean encrypted,
             int items,
+            int notIncluded,
+            long failed,
             List<Manifest.Item> largest) {}
 }

@@ -131,6 +131,8 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
                 manifest.uploadedBytes(),
                 node.encryption().isEnabled(),
                 manifest.items().size(),
+                manifest.items().size() - manifest.stored().size(),
+                manifest.items().stream().filter(Manifest.Item::failed).count(),
                 manifest.items().stream()
                         .sorted(Comparator.comparingLong(Manifest.Item::bytes).reversed())
                         .limit(ITEMS_SUMMARIZED)

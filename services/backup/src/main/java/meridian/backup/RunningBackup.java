@@ -148,6 +148,13 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                             ? "Run meridian backup now."
                             : "Set backup.to in the nodes' configuration; that needs no restart."));
         }
+        long failed = state.lastGood.get().map(BackupApi.Summary::failed).orElse(0L);
+        if (failed > 0) {
+            status = status.with(Problem.warning(
+                            "The last good backup lacks " + Formats.count(failed, "item"),
+                            "The reason is in meridian backup show.")
+                    .with("meridian backup now", "tries again"));
+        }
         if (!schedule.error().isEmpty()) {
             status = status.with(
                     Problem.warning("Backups fail on " + node.links().self(), schedule.error()));

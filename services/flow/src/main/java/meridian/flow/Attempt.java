@@ -142,7 +142,7 @@ final class Attempt {
         if (resources.config().mayHaveTimedOut(age)) {
             throw new PermanentFailure("It was down for " + Formats.duration(age) + ", and its transaction timeout is "
                     + Formats.duration(timeout)
-                    + ", so results may have been lost. Start again with `meridian flow replay`.");
+                    + ", so results may have been lost. " + WorkerApi.REPLAY_ADVICE);
         }
     }
 
@@ -159,8 +159,8 @@ final class Attempt {
                     if (id != null && known.get().isEmpty()) {
                         state.fenced(fence, txn -> known.put(txn, id));
                     } else if (id != null && !known.get().equals(Optional.of(id))) {
-                        throw new PermanentFailure("Topic \"" + topic
-                                + "\" was deleted and created again. Start again with `meridian flow replay`.");
+                        throw new PermanentFailure(
+                                "Topic \"" + topic + "\" was deleted and created again. " + WorkerApi.REPLAY_ADVICE);
                     }
                 });
     }

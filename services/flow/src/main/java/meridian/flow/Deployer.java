@@ -68,7 +68,10 @@ final class Deployer {
                         && !each.pipeline().isBatch()
                         && each.deployment().goal() != Deployment.Goal.STOPPED)
                 .map(each -> each.version().plan());
-        before.filter(_ -> kept.isPresent()).ifPresent(state::requireState);
+        // A deployment script must not start the pipelines of a trial restore.
+        before.filter(_ -> !request.replay()).flatMap(state::restoreAdvice).ifPresent(advice -> {
+            throw new Refusal("Pipeline \"" + pipeline.name() + "\" waits for a decision. " + advice);
+        });
         List<String> lost = kept.map(old -> old.stateNotIn(plan)).orElse(List.of());
         if (apply && !lost.isEmpty() && !request.discardState()) {
             throw new Refusal("This change would lose state:\n  " + String.join("\n  ", lost)

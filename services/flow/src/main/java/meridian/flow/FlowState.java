@@ -111,10 +111,6 @@ final class FlowState {
         return new JsonRow<>(state, RUNS + "checkpoints-suspended-until", Long.class);
     }
 
-    JsonRow<Boolean> missingInBackup(String name) {
-        return new JsonRow<>(state, epochOf(name) + "missing-in-backup", Boolean.class);
-    }
-
     /** It is set when the restore of a cluster reaches the first topic or bucket. */
     JsonRow<Boolean> restoringOutput() {
         return new JsonRow<>(state, RUNS + "restoring-output", Boolean.class);
@@ -220,8 +216,15 @@ final class FlowState {
                 .toList();
     }
 
+    /** Returns what a restored pipeline waits for, until it gets a command. */
+    Optional<String> restoreAdvice(Deployed deployed) {
+        return commanded(deployed.name()).get().isPresent()
+                ? Optional.empty()
+                : Optional.of(afterRestore(deployed).error).filter(advice -> !advice.isEmpty());
+    }
+
     /** Refuses to continue a pipeline that was restored without its state, which would silently be a replay. */
-    void requireState(Deployed deployed) {
+    private void requireState(Deployed deployed) {
         Refusal.unless(
                 commanded(deployed.name()).get().isPresent()
                         || checkpoint(deployed.name()).get().isPresent(),

@@ -10,8 +10,6 @@ import meridian.cluster.Job;
 import meridian.component.BackupSource;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Backs up the state of pipelines, so that a restored one continues without lost or repeated results.
@@ -27,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * <p>A pipeline that cannot be copied is listed with the reason, and the status warns of it. One user's failing pipeline must not make every backup partial.
  */
 record PipelineSource(Resources resources) implements BackupSource {
-    private static final Logger LOG = LoggerFactory.getLogger(PipelineSource.class);
-
     /** The suspension is renewed during the copy, so it ends soon after a failure of this node. */
     private static final Duration SUSPENSION = Duration.ofSeconds(30);
 
@@ -73,15 +69,10 @@ record PipelineSource(Resources resources) implements BackupSource {
             suspendCheckpoints(Duration.ZERO);
         }
         Poll.until(COMMIT_TIMEOUT, () -> {
-            for (CheckpointCopy copy : List.copyOf(copies)) {
-                if (copy.finishIfCommitted()) {
-                    copies.remove(copy);
-                    setMissing(copy, false);
-                }
-            }
+            copies.removeIf(CheckpointCopy::finishIfCommitted);
             return copies.isEmpty();
         });
-        copies.forEach(copy -> exclude(copy, copy.awaited(), items));
+        copies.forEach(copy -> items.fail(copy.name(), "its state. " + copy.awaited()));
     }
 
     /** A checkpoint that was under way at the suspension still completes, and replaces the one that is being copied. */
@@ -99,26 +90,12 @@ record PipelineSource(Resources resources) implements BackupSource {
                     copy.write(items);
                 } catch (Refusal e) {
                     copies.remove(copy);
-                    exclude(copy, Failures.message(e), items);
+                    items.fail(copy.name(), "its state. " + Failures.message(e));
                 }
             }
             resources.node().state().catchUp();
             outdated = copies.stream().filter(copy -> !copy.isCurrent()).toList();
         }
-    }
-
-    private void exclude(CheckpointCopy copy, String reason, Items items) {
-        LOG.warn("The backup lacks the state of pipeline {}. {}", copy.name(), reason);
-        items.exclude(copy.name(), "its state. " + reason);
-        setMissing(copy, true);
-    }
-
-    private void setMissing(CheckpointCopy copy, boolean missing) {
-        resources.state().update(txn -> {
-            if (resources.state().deployment(copy.name()).get(txn).isPresent()) {
-                resources.state().missingInBackup(copy.name()).put(txn, missing);
-            }
-        });
     }
 
     private void suspendCheckpoints(Duration duration) {

@@ -57,8 +57,8 @@ final class RunningFlow implements RunningComponent {
     /** Failed and unassigned pipelines. Only the leader counts them. */
     private volatile long orphans;
 
-    /** Pipelines whose state the last backup failed to copy. Only the leader counts them. */
-    private volatile long missingInBackup;
+    /** Those of them that wait for a command after a restore. */
+    private volatile long restored;
 
     private record Details(@Nullable String listen, long pipelines) {}
 
@@ -116,9 +116,8 @@ final class RunningFlow implements RunningComponent {
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
         boolean leads =
                 node.store().group().leader().equals(Optional.of(node.links().self()));
-        missingInBackup = all.stream()
-                .filter(each ->
-                        leads && state.missingInBackup(each.name()).get().orElse(false))
+        restored = all.stream()
+                .filter(each -> leads && state.restoreAdvice(each).isPresent())
                 .count();
         orphans = !leads
                 ? 0
@@ -160,13 +159,13 @@ final class RunningFlow implements RunningComponent {
         ComponentStatus status = new ComponentStatus(now, summary)
                 .withDetails(new Details(
                         server.map(each -> each.address().toString()).orElse(null), running));
-        if (missingInBackup > 0) {
+        if (restored > 0) {
             status = status.with(Problem.warning(
-                            "The last backup lacks the state of " + Formats.count(missingInBackup, "pipeline"),
-                            "After a restore, a replay would write duplicates. `backup show` has the reason.")
-                    .with("meridian backup now", "Tries again."));
+                            "Not started since the restore: " + Formats.count(restored, "pipeline"),
+                            "A restored pipeline waits for a command.")
+                    .with("meridian flow list", "Shows how each one can continue."));
         }
-        long failing = failing();
+        long failing = Math.max(0, failing() - restored);
         return Optional.of(
                 failing == 0
                         ? status

@@ -10,6 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.backup.BackupComponent;
 import meridian.base.Machine;
+import meridian.component.NodeReport;
+import meridian.component.Topics;
 import meridian.pipeline.Names;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -74,12 +76,15 @@ class RestoreTest {
                 assertThat(flow.messages("shared"))
                         .as("the message of another producer")
                         .contains("{'id':-1}");
+                assertThat(flow.commands.fails("flow run " + flow.file(SECOND))).contains("flow resume second");
                 flow.commands.done("flow resume --detach first");
                 flow.commands.done("flow resume --detach second");
                 write(flow);
                 assertEachResultOnce(flow);
                 if (round == 0) {
                     backUpUnderLoad(flow, backups);
+                } else {
+                    assertMissingStateIsReported(flow);
                 }
             }
         }
@@ -121,6 +126,16 @@ class RestoreTest {
         assertThat(flow.commands.done("backup show " + backups))
                 .containsPattern("pipeline +first.*checkpoint")
                 .doesNotContain("its state");
+    }
+
+    private static void assertMissingStateIsReported(Pipelines flow) {
+        flow.commands.done("flow pause second");
+        flow.cluster.node(0).use(Topics.class).delete(List.of("messages"));
+        flow.commands.done("backup now");
+
+        assertThat(flow.commands.done("backup status")).contains("1 NOT INCLUDED");
+        assertThat(flow.cluster.node(0).use(NodeReport.class).status().toString())
+                .contains("The last good backup lacks 1 item");
     }
 
     private static void restore(Pipelines flow, Path backups) {

@@ -51,6 +51,11 @@ public final class MemoryBackup implements BackupSource.Items {
     @Override
     public void exclude(String name, String reason) {}
 
+    @Override
+    public void fail(String name, String reason) {
+        throw new IllegalStateException(name + ": " + reason);
+    }
+
     private final class Writer implements BackupSource.Item {
         private final String name;
         private final List<byte[]> records = new ArrayList<>();

@@ -9,6 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The calls between a node and a worker, over the worker's standard input and output. */
 public final class WorkerApi {
+    /** Ends the error of a pipeline that cannot continue. */
+    public static final String REPLAY_ADVICE =
+            "Start again with `meridian flow replay`, which writes duplicates to topics and files, and does not see what was deleted meanwhile.";
+
     // From the node to the worker.
     public static final Method<Definition, Plan> CHECK = new Method<>("check", Definition.class, Plan.class);
     public static final Method<PreviewRequest, Preview> PREVIEW =

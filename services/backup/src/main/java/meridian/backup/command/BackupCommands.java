@@ -75,12 +75,15 @@ public abstract class BackupCommands extends RemoteCommand {
     }
 
     private static String describe(BackupApi.Summary backup) {
-        return "%s with %s in %s; uploaded %s"
+        return "%s with %s in %s; uploaded %s%s"
                 .formatted(
-                        Formats.count(backup.items(), "item"),
+                        Formats.count(backup.items() - backup.notIncluded(), "item"),
                         Formats.bytes(backup.bytes()),
                         Formats.duration(backup.finishedMillis() - backup.startedMillis()),
-                        Formats.bytes(backup.uploadedBytes()));
+                        Formats.bytes(backup.uploadedBytes()),
+                        backup.notIncluded() == 0
+                                ? ""
+                                : "; " + backup.notIncluded() + " NOT INCLUDED: see meridian backup show");
     }
 
     @Command(

@@ -94,7 +94,18 @@ public final class BackupWriter implements AutoCloseable {
 
             @Override
             public void exclude(String name, String reason) {
-                items.add(new Manifest.Item(source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, ""));
+                leaveOut(name, reason, false);
+            }
+
+            @Override
+            public void fail(String name, String reason) {
+                LOG.warn("The backup lacks {} {}: {}", source.kind(), name, reason);
+                leaveOut(name, reason, true);
+            }
+
+            private void leaveOut(String name, String reason, boolean failed) {
+                items.add(new Manifest.Item(
+                        source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, "", failed));
             }
         });
     }
@@ -155,7 +166,7 @@ public final class BackupWriter implements AutoCloseable {
             Tree tree = close();
             tree.addUsageTo(BackupWriter.this.used);
             items.add(new Manifest.Item(
-                    kind, name, asOfMillis, tree.bytes(), summary, tree.root().text()));
+                    kind, name, asOfMillis, tree.bytes(), summary, tree.root().text(), false));
         }
     }
 }

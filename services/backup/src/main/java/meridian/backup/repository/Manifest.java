@@ -23,8 +23,12 @@ public record Manifest(
         Map<Long, Long> packs) {
     static final int FORMAT = 2;
 
-    /** @param root locates its records; empty if the item was excluded */
-    public record Item(String kind, String name, long asOfMillis, long bytes, String summary, String root) {
+    /**
+     * @param root locates its records; empty if the item is not included
+     * @param failed whether it should have been included
+     */
+    public record Item(
+            String kind, String name, long asOfMillis, long bytes, String summary, String root, boolean failed) {
         public String title() {
             return kind + " " + name;
         }

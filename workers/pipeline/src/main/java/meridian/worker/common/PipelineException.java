@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
+import meridian.pipeline.WorkerApi;
 import org.jspecify.annotations.Nullable;
 
 /** An error whose message is meant for the pipeline's owner. */
@@ -33,7 +34,7 @@ public final class PipelineException extends RuntimeException {
     }
 
     public static PipelineException positionLost(String reason) {
-        return permanent(reason + ", so records would be missed. Start again with `meridian flow replay`.");
+        return permanent(reason + ", so records would be missed. " + WorkerApi.REPLAY_ADVICE);
     }
 
     public static List<Throwable> causes(Throwable error) {
