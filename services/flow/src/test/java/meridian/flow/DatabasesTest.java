@@ -115,20 +115,23 @@ class DatabasesTest {
             assertThat(flow.awaitMessages(user, 2)).containsExactly("{'id':1,'paid':1}", "{'id':2,'paid':null}");
             database.execute(order(2));
             flow.awaitStatus(user, "steps.bought: 1 late");
+            flow.produce(user + "-clicks", click(3).replace("03:00", "03:30"));
+            flow.awaitMessages(user, 3);
 
             String sender =
                     database.execute("SELECT pid FROM pg_stat_replication").getFirst();
             new ProcessBuilder("kill", "-STOP", sender).start().waitFor();
             try {
                 database.execute(order(4));
-                flow.awaitStatus(user, "degraded.*Stalled: sources.orders");
+                // The source is idle again, and its stall has not been noticed yet.
                 flow.produce(user + "-clicks", click(4), click(5));
-                flow.awaitStatus(user, "sources.clicks +5 .*T04:59");
+                flow.awaitStatus(user, "sources.clicks +6 ");
+                flow.awaitStatus(user, "degraded.*Stalled: sources.orders");
             } finally {
                 new ProcessBuilder("kill", "-CONT", sender).start().waitFor();
             }
 
-            assertThat(flow.awaitMessages(user, 4)).hasSize(4).contains("{'id':3,'paid':null}", "{'id':4,'paid':4}");
+            assertThat(flow.awaitMessages(user, 5)).hasSize(5).contains("{'id':3,'paid':null}", "{'id':4,'paid':4}");
             flow.awaitStatus(user, "is running");
         }
     }

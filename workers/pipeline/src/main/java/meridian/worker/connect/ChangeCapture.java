@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import meridian.base.Machine;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Database;
 import meridian.pipeline.Input;
@@ -49,8 +49,14 @@ final class ChangeCapture implements Extractor {
     private final Input.Capture input;
     private final Source source;
     private final String slot;
-    /** Whether rows or messages have arrived, or the end of the log was reached, since the last commit. Debezium's heartbeats for PostgreSQL go on during a stall. */
-    private final AtomicBoolean advanced = new AtomicBoolean();
+    /** At {@code noticed}, Debezium had received the log as of {@code asOf}. Those rows are in its queue before any later heartbeat. */
+    private record Receipt(long asOf, long noticed) {}
+
+    /** The receipt that waits for a heartbeat. */
+    private volatile @Nullable Receipt receipt;
+
+    /** All changes from before this Unix time have been staged. */
+    private long caughtUp;
 
     private boolean inTransaction;
     private @Nullable Object verifiedSchema;
@@ -104,6 +110,7 @@ final class ChangeCapture implements Extractor {
                 connection.isPostgres() && source.time().isPresent() ? Database.open(connection) : null) {
             boolean seesSender = database != null && ReplicationSlot.maySeeSender(database);
             String end = "";
+            long endMillis = 0;
             for (long polls = 1;
                     failure.thenApply(_ -> false)
                             .completeOnTimeout(true, POLL_SECONDS, TimeUnit.SECONDS)
@@ -113,9 +120,14 @@ final class ChangeCapture implements Extractor {
                     verify();
                 }
                 if (database != null && !seesSender) {
-                    ReplicationSlot.emitMessage(database, slot);
-                } else if (database != null && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
-                    advanced.compareAndSet(false, !end.isEmpty());
+                    ReplicationSlot.emitMessage(
+                            database, slot + " " + Machine.clock().unixMillis());
+                } else if (database != null
+                        && receipt == null
+                        && (end.isEmpty() || ReplicationSlot.hasReceived(database, slot, end))) {
+                    long now = Machine.clock().unixMillis();
+                    receipt = new Receipt(endMillis, now);
+                    endMillis = now;
                     end = ReplicationSlot.endOfLog(database);
                 }
             }
@@ -203,10 +215,13 @@ final class ChangeCapture implements Extractor {
             SourceRecord record = batch.get(i).record();
             if (record.value() instanceof Struct change && change.schema().field("op") != null) {
                 stage(change, staging);
-                advanced.set(true);
+            } else if (record.value() instanceof Struct heartbeat
+                    && heartbeat.schema().name().endsWith(".Heartbeat")) {
+                onHeartbeat(heartbeat.getInt64("ts_ms"));
             }
             if (i == lastBoundary) {
-                commit(staging, JSON.valueToTree(record.sourceOffset()).toString());
+                staging.commit(JSON.valueToTree(record.sourceOffset()).toString());
+                staging.caughtUp(caughtUp);
                 // Only now may the database discard its log.
                 committer.markProcessed(batch.get(i));
                 committer.markBatchFinished();
@@ -214,12 +229,13 @@ final class ChangeCapture implements Extractor {
         }
     }
 
-    /** With MySQL, each heartbeat follows an event or a heartbeat of the server. */
-    private void commit(Staging staging, String position) {
-        if (advanced.getAndSet(false) || !connection.isPostgres()) {
-            staging.commit(position);
-        } else {
-            staging.commitUnconfirmed(position);
+    /** With MySQL, each heartbeat follows an event or a heartbeat of the server. With PostgreSQL they go on during a stall. */
+    private void onHeartbeat(long millis) {
+        if (!connection.isPostgres()) {
+            caughtUp = millis;
+        } else if (receipt instanceof Receipt(long asOf, long noticed) && millis > noticed) {
+            caughtUp = asOf;
+            receipt = null;
         }
     }
 
@@ -250,7 +266,11 @@ final class ChangeCapture implements Extractor {
                         "Table " + input.table()
                                 + " was truncated, which logs no deletes. Clear the sinks, and start again with `meridian flow replay`.");
             default -> {
-                // Logical decoding messages belong to no table.
+                // This is a logical decoding message. Those that watch() emits have their time in the prefix.
+                String prefix = change.getStruct("message").getString("prefix");
+                if (prefix.matches(slot + " \\d{1,18}")) {
+                    caughtUp = Long.parseLong(prefix.substring(slot.length() + 1));
+                }
             }
         }
     }

@@ -21,7 +21,7 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.Sink;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
-import meridian.worker.common.CaughtUpFlag;
+import meridian.worker.common.Horizon;
 import meridian.worker.common.KafkaClients;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
@@ -75,7 +75,7 @@ public final class Connectors {
         List<CompletableFuture<?>> awaited = new ArrayList<>();
         pipeline.sources().forEach((name, source) -> {
             SourceWatch watch =
-                    new SourceWatch(Progress.source(name), source, CaughtUpFlag.of(launch.attempt(), name), listener);
+                    new SourceWatch(Progress.source(name), source, Horizon.object(launch.attempt(), name), listener);
             if (source.time().isPresent() && !source.isBounded()) {
                 watch.start(names.topic(name, source.input()), names.group(name), pipeline.checkpoint(), kafka);
             }
@@ -103,10 +103,7 @@ public final class Connectors {
         return CompletableFuture.allOf(awaited.toArray(CompletableFuture<?>[]::new));
     }
 
-    /**
-     * A failed source stays idle until {@link SourceWatch} notices: the other sources would advance the watermark, and its records
-     * would then be late. So a job with several event times runs only while all of those sources do.
-     */
+    /** A failed source holds back the others, whose rows then accumulate in the state. So a job with several event times runs only while all of those sources do. */
     private CompletableFuture<?> extract(String name, Source source, Input.Staged input, SourceWatch watch) {
         String part = Progress.source(name);
         String topic = names.staging(name, input);
@@ -121,7 +118,7 @@ public final class Connectors {
         CompletableFuture<?> done = retry(part, () -> sharesWatermark && connected.isDone(), () -> {
             node.checkFence();
             try (StagingTopic staging =
-                    new StagingTopic(kafka, topic, launch.attempt(), watch::extractorAdvanced, () -> {
+                    new StagingTopic(kafka, topic, launch.attempt(), watch::extractorCaughtUp, () -> {
                         listener.recovered(part);
                         connected.complete(true);
                     })) {

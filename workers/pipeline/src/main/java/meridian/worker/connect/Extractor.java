@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.time.Duration;
 import java.util.Optional;
+import meridian.base.Machine;
 import meridian.pipeline.Input;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
@@ -47,11 +48,12 @@ interface Extractor {
 
     default Extractor repeated(Optional<Duration> pause) {
         return staging -> {
-            run(staging);
-            while (pause.isPresent()) {
-                Thread.sleep(pause.get());
+            do {
+                long started = Machine.clock().unixMillis();
                 run(staging);
-            }
+                staging.caughtUp(started);
+                Thread.sleep(pause.orElse(Duration.ZERO));
+            } while (pause.isPresent());
         };
     }
 }

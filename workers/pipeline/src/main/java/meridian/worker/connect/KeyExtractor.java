@@ -3,6 +3,7 @@ package meridian.worker.connect;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
 import meridian.worker.common.NodeClient;
@@ -16,12 +17,16 @@ record KeyExtractor(String name, Source source, NodeClient node) implements Extr
         long revision = staging.position().map(Long::valueOf).orElseGet(() -> copyPages(staging, 0, true));
         staging.commit(Long.toString(revision));
         while (!source.isBounded()) {
+            long requested = Machine.clock().unixMillis();
             WorkerApi.KeyPage page = copy(staging, revision, null, false);
             if (page.incomplete()) {
                 throw PipelineException.positionLost("The changes after revision " + revision + " have been compacted");
             }
             revision = page.isNextLarge() ? copyPages(staging, page.revision() + 1, false) : page.revision();
             staging.commit(Long.toString(revision));
+            if (page.changes().isEmpty() && !page.isNextLarge()) {
+                staging.caughtUp(requested);
+            }
         }
     }
 

@@ -52,8 +52,8 @@ public final class ReplicationSlot {
     }
 
     /** Its arrival shows that the slot is not stalled. A standby cannot write one. */
-    static void emitMessage(Database database, String slot) throws SQLException {
-        database.execute("SELECT pg_logical_emit_message(true, ?::text, '') WHERE NOT pg_is_in_recovery()", slot);
+    static void emitMessage(Database database, String prefix) throws SQLException {
+        database.execute("SELECT pg_logical_emit_message(true, ?::text, '') WHERE NOT pg_is_in_recovery()", prefix);
     }
 
     static String endOfLog(Database database) throws SQLException {

@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import meridian.base.Machine;
 import meridian.pipeline.Input;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
-import meridian.worker.common.CaughtUpFlag;
+import meridian.worker.common.Horizon;
 import meridian.worker.common.KafkaClients;
 import meridian.worker.common.PipelineException;
 import org.apache.flink.util.function.ThrowingRunnable;
@@ -28,59 +29,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a source that has no new records from one that is stalled, and keeps its {@link CaughtUpFlag}. Records pass through up to two stages:
- * an extractor, and a topic. Each must keep showing that it delivers records, or that none are waiting.
+ * Tells a source that has no new records from one that is stalled, and publishes its {@link Horizon}. Records pass through up to two stages,
+ * an extractor and a topic, and the source is caught up only if both are.
  */
 final class SourceWatch {
     private static final Logger LOG = LoggerFactory.getLogger(SourceWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
-    /** How long a stage may show neither, beyond its usual pause. */
-    private static final Duration TOLERANCE = Duration.ofSeconds(10);
+    /** A new horizon is written when the published one is less than this ahead. */
+    private static final Duration RENEWAL = Duration.ofSeconds(15);
 
     /** How long a request for the changes of keys waits. */
     private static final Duration KEYS_POLL = Duration.ofSeconds(10);
 
-    /** A shorter stall is not reported. */
+    /** A stall is reported when it exceeds the usual pauses of the source by this. */
     private static final Duration REPORTED = Duration.ofSeconds(30);
 
     private final String part;
     private final Source source;
-    private final CaughtUpFlag flag;
+    private final String object;
     private final Connectors.Listener listener;
-    private final Evidence extractor = new Evidence();
-    private final Evidence topic = new Evidence();
-    private final Map<TopicPartition, Evidence> partitions = new HashMap<>();
+    private final long started = Machine.clock().unixMillis();
+    private final Map<TopicPartition, PartitionProgress> partitions = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> committed = new HashMap<>();
 
-    private static final class Evidence {
-        private volatile long expiryNanos = Machine.ticker().nanos();
+    /** The extractor has committed all records from before this time to the topic. */
+    private volatile long extracted;
 
-        void renew(Duration pause) {
-            expiryNanos = Machine.ticker().nanos() + pause.plus(TOLERANCE).toNanos();
-        }
-
-        boolean isValid() {
-            return expiryNanos - Machine.ticker().nanos() > 0;
-        }
-    }
-
-    SourceWatch(String part, Source source, CaughtUpFlag flag, Connectors.Listener listener) {
+    /** @param object receives the horizon */
+    SourceWatch(String part, Source source, String object, Connectors.Listener listener) {
         this.part = part;
         this.source = source;
-        this.flag = flag;
+        this.object = object;
         this.listener = listener;
     }
 
-    void extractorAdvanced() {
-        extractor.renew(source.every().orElse(source.input() instanceof Input.Keys ? KEYS_POLL : Duration.ZERO));
+    void extractorCaughtUp(long asOfMillis) {
+        extracted = asOfMillis;
     }
 
-    /** @param name of its topic. Files have none: if their storage stalls, the job cannot read the flag */
+    /** @param name the source's topic. Files have none: if their storage stalls, the job cannot read the horizon either */
     void start(Optional<String> name, String group, Duration checkpoint, KafkaClients kafka) {
-        name.ifPresent(found -> repeat(() -> watchTopic(found, group, checkpoint, kafka)));
-        repeat(() -> publish(() -> (name.isEmpty() || topic.isValid())
-                && (!(source.input() instanceof Input.Staged) || extractor.isValid())));
+        name.ifPresent(found -> repeat(() -> watchTopic(found, group, kafka)));
+        Duration pause = source.every().orElse(source.input() instanceof Input.Keys ? KEYS_POLL : Duration.ZERO);
+        repeat(() -> publish(name.isPresent(), pause.plus(checkpoint).plus(REPORTED)));
     }
 
     private void repeat(ThrowingRunnable<Exception> work) {
@@ -99,17 +91,23 @@ final class SourceWatch {
         });
     }
 
-    private void publish(BooleanSupplier isCaughtUp) throws IOException, InterruptedException {
+    private void publish(boolean hasTopic, Duration reportedAfter) throws IOException, InterruptedException {
+        Duration idle = source.time().orElseThrow().idle();
+        Horizon published = Horizon.UNKNOWN;
         while (true) {
-            boolean caughtUp = isCaughtUp.getAsBoolean();
-            flag.set(caughtUp);
-            long since = Machine.ticker().nanos();
-            while (isCaughtUp.getAsBoolean() == caughtUp) {
-                Duration elapsed = Machine.ticker().since(since);
-                listener.set(
-                        part, Progress.STALLED, caughtUp || elapsed.compareTo(REPORTED) < 0 ? 0 : elapsed.toSeconds());
-                Thread.sleep(INTERVAL.dividedBy(4));
+            long now = Machine.clock().unixMillis();
+            List<PartitionProgress> all =
+                    hasTopic ? List.copyOf(partitions.values()) : List.of(new PartitionProgress(now));
+            Duration stall = Duration.ofMillis(now
+                    - all.stream().mapToLong(PartitionProgress::advanced).min().orElse(started));
+            listener.set(part, Progress.STALLED, stall.compareTo(reportedAfter) < 0 ? 0 : stall.toSeconds());
+            long horizon =
+                    all.stream().mapToLong(each -> each.horizon(idle)).min().orElse(0);
+            if (horizon > published.unixMillis() && published.unixMillis() < now + RENEWAL.toMillis()) {
+                published = new Horizon(horizon, all.size());
+                published.write(object);
             }
+            Thread.sleep(hasTopic ? INTERVAL.dividedBy(4) : INTERVAL);
         }
     }
 
@@ -117,12 +115,15 @@ final class SourceWatch {
      * The job commits its offsets at each checkpoint. They stay before transaction markers and aborted messages, so a consumer looks whether
      * anything else follows. It does not pass an open transaction.
      */
-    private void watchTopic(String name, String group, Duration checkpoint, KafkaClients kafka)
+    private void watchTopic(String name, String group, KafkaClients kafka)
             throws InterruptedException, ExecutionException {
         committed.clear();
         try (KafkaConsumer<byte[], byte[]> consumer = kafka.consumer(name);
                 Admin admin = kafka.admin()) {
+            consumer.assignment().forEach(each -> partitions.putIfAbsent(each, new PartitionProgress(started)));
             while (consumer.partitionsFor(name).size() == consumer.assignment().size()) {
+                long now = Machine.clock().unixMillis();
+                long asOf = source.input() instanceof Input.Staged ? extracted : now;
                 var ends = admin.listOffsets(consumer.assignment().stream()
                                 .collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())))
                         .all()
@@ -132,28 +133,25 @@ final class SourceWatch {
                         .get();
                 consumer.pause(consumer.poll(KafkaClients.POLL_TIMEOUT).partitions());
                 ends.forEach((partition, end) -> {
-                    Evidence evidence = partitions.computeIfAbsent(partition, _ -> new Evidence());
-                    if (follow(consumer, partition, offsets.get(partition))
-                            || (!consumer.paused().contains(partition)
-                                    && consumer.position(partition) >= end.offset())) {
-                        evidence.renew(checkpoint);
+                    PartitionProgress progress = Objects.requireNonNull(partitions.get(partition));
+                    follow(consumer, partition, offsets.get(partition));
+                    progress.observe(now, committed.getOrDefault(partition, -1L), end.offset());
+                    if (!consumer.paused().contains(partition) && consumer.position(partition) >= end.offset()) {
+                        progress.caughtUp(asOf);
                     }
                 });
-                if (partitions.values().stream().allMatch(Evidence::isValid)) {
-                    topic.renew(Duration.ZERO);
-                }
                 Thread.sleep(INTERVAL);
             }
         }
     }
 
-    /** Moves the consumer to the job's offset, and returns whether the job has advanced. */
-    private boolean follow(KafkaConsumer<?, ?> consumer, TopicPartition partition, @Nullable OffsetAndMetadata job) {
+    /** Moves the consumer to the job's offset. */
+    private void follow(KafkaConsumer<?, ?> consumer, TopicPartition partition, @Nullable OffsetAndMetadata job) {
         if (job == null || committed.getOrDefault(partition, -1L) == job.offset()) {
-            return false;
+            return;
         }
         consumer.seek(partition, job.offset());
         consumer.resume(List.of(partition));
-        return committed.put(partition, job.offset()) != null;
+        committed.put(partition, job.offset());
     }
 }

@@ -17,11 +17,9 @@ interface Staging {
 
     void add(JsonNode record, boolean deleted);
 
-    /** It also reports the source as working, and as caught up. */
+    /** It also reports the source as working. */
     void commit(String position);
 
-    /** Commits and reports the source as working, but not as caught up, since it may be stalled. */
-    default void commitUnconfirmed(String position) {
-        commit(position);
-    }
+    /** Reports that all records from before this Unix time have been committed. */
+    default void caughtUp(long asOfMillis) {}
 }

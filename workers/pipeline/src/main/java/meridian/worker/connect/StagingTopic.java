@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongConsumer;
 import meridian.base.Bytes;
 import meridian.pipeline.Names;
 import meridian.pipeline.WorkerApi;
@@ -25,7 +26,7 @@ final class StagingTopic implements Staging, AutoCloseable {
 
     private final KafkaClients kafka;
     private final String topic;
-    private final Runnable onAdvance;
+    private final LongConsumer onCaughtUp;
     private final Runnable onCommit;
     private final KafkaProducer<byte[], byte[]> producer;
     private final NavigableMap<String, String> state = new ConcurrentSkipListMap<>();
@@ -33,11 +34,12 @@ final class StagingTopic implements Staging, AutoCloseable {
     private WriteStamp stamp;
     private boolean inTransaction;
 
-    StagingTopic(KafkaClients kafka, String topic, WorkerApi.Attempt attempt, Runnable onAdvance, Runnable onCommit) {
+    StagingTopic(
+            KafkaClients kafka, String topic, WorkerApi.Attempt attempt, LongConsumer onCaughtUp, Runnable onCommit) {
         this.kafka = kafka;
         this.topic = topic;
         this.stamp = new WriteStamp(attempt.writer(), attempt.number(), 0);
-        this.onAdvance = onAdvance;
+        this.onCaughtUp = onCaughtUp;
         this.onCommit = onCommit;
         this.producer = kafka.producer(Map.of(
                 "transactional.id",
@@ -81,13 +83,12 @@ final class StagingTopic implements Staging, AutoCloseable {
     }
 
     @Override
-    public void commit(String position) {
-        commitUnconfirmed(position);
-        onAdvance.run();
+    public void caughtUp(long asOfMillis) {
+        onCaughtUp.accept(asOfMillis);
     }
 
     @Override
-    public void commitUnconfirmed(String position) {
+    public void commit(String position) {
         state.put(POSITION, position);
         if (inTransaction) {
             // The position is written even if it is unchanged, since its stamp tells a backup which records are

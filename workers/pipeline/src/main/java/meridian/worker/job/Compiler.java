@@ -29,8 +29,8 @@ import meridian.pipeline.Plan;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
-import meridian.worker.common.CaughtUpFlag;
 import meridian.worker.common.Folders;
+import meridian.worker.common.Horizon;
 import meridian.worker.common.PipelineException;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -80,6 +80,9 @@ public final class Compiler {
     /** The inputs of {@link LateRows}, by the name of each source that has an event time. */
     private final Map<String, DataStream<Long>> times = new HashMap<>();
 
+    /** For each source, the horizons that its watermarks wait for. The sets are filled once the steps are known. */
+    private final Map<String, Set<String>> horizons = new HashMap<>();
+
     /**
      * Flink's batch mode has no checkpoints, so a failure while it commits would repeat results. A batch pipeline therefore
      * first computes its results into files, and a streaming job then writes them to the sinks.
@@ -124,7 +127,7 @@ public final class Compiler {
                 ? new JobBuilder(pipeline, attempt.parallelism(), true, Optional.empty(), functions)
                 : streaming;
         define(computing, (name, source, parser) -> read(computing, name, source, parser));
-        countLateRows();
+        relateSources();
         Sinks sinks = new Sinks(streaming, pipeline, environment, attempt);
         BatchResults batch = new BatchResults(streaming, results);
         Map<List<?>, DataStream<RowData>> planned = new HashMap<>();
@@ -156,8 +159,8 @@ public final class Compiler {
                 : new Jobs(Optional.empty(), streaming.build(jobName, jars), new Plan(tables, streaming.state));
     }
 
-    /** In the first step of each combination of sources, if it has several watermarks. */
-    private void countLateRows() {
+    /** Makes the sources of each step wait for each other, and counts late rows in the first step that combines their watermarks. */
+    private void relateSources() {
         Map<String, Set<String>> sources = new HashMap<>();
         times.keySet().forEach(name -> sources.put(name, Set.of(name)));
         Set<Set<String>> counted = new HashSet<>();
@@ -171,6 +174,18 @@ public final class Compiler {
                 LateRows.count("steps." + step, own.stream().map(times::get).toList());
             }
         }
+        for (Set<String> related : sources.values()) {
+            List<String> objects = related.stream()
+                    .filter(name -> !Objects.requireNonNull(pipeline.sources().get(name))
+                            .isBounded())
+                    .map(name -> Horizon.object(attempt, name))
+                    .toList();
+            related.forEach(name -> horizonsOf(name).addAll(objects));
+        }
+    }
+
+    private Set<String> horizonsOf(String source) {
+        return horizons.computeIfAbsent(source, _ -> new HashSet<>());
     }
 
     /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
@@ -271,7 +286,7 @@ public final class Compiler {
     private DataStream<RowData> read(JobBuilder job, String name, Source source, RecordParser parser) {
         String part = Progress.source(name);
         WatermarkStrategy<RowData> watermarks = source.time()
-                .map(time -> Watermarks.of(time, CaughtUpFlag.of(attempt, name))
+                .map(time -> Watermarks.of(time, Horizon.object(attempt, name), horizonsOf(name))
                         .withTimestampAssigner((row, _) -> parser.timestamp(row)))
                 .orElseGet(WatermarkStrategy::noWatermarks);
         String id = job.stateId("position of " + part + " in " + source.input().describe(), source.isBounded());

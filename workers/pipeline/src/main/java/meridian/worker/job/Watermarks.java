@@ -1,96 +1,135 @@
 package meridian.worker.job;
 
 import java.io.Serializable;
-import java.time.Duration;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import meridian.base.Clock;
 import meridian.base.Machine;
 import meridian.pipeline.Source;
-import meridian.worker.common.CaughtUpFlag;
-import org.apache.flink.api.common.eventtime.BoundedOutOfOrdernessWatermarks;
+import meridian.worker.common.Horizon;
+import org.apache.flink.api.common.eventtime.Watermark;
+import org.apache.flink.api.common.eventtime.WatermarkGenerator;
 import org.apache.flink.api.common.eventtime.WatermarkOutput;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.table.data.RowData;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watermarks of one partition of a source. Flink takes any silent partition for idle, so the others would close its windows while it is
- * stalled. This one is idle only while its source is also known to be caught up.
+ * Generates the watermarks of one partition of a source. Flink takes any silent partition for idle, so the others would close its windows while
+ * it is stalled. Two rules, both based on {@link Horizon}s, prevent that:
+ *
+ * <ol>
+ *   <li>A partition becomes idle only when it is confirmed that it had no records for the idle time.
+ *   <li>A watermark waits until the horizons of the related sources have passed the moment at which it was reached. An idle partition may have
+ *       records from before that moment on their way. While all partitions are active, their horizons are in the future, and nothing waits.
+ * </ol>
  */
-final class Watermarks extends BoundedOutOfOrdernessWatermarks<RowData> {
-    private final Duration idleAfter;
-    private final LongSupplier nanos;
-    private final BooleanSupplier caughtUp;
-    private long activeNanos;
+final class Watermarks implements WatermarkGenerator<RowData> {
+    private static final int WAITING_MAX = 1_000;
+
+    private final Source.Time time;
+    private final Clock clock;
+    private final LongSupplier ownHorizon;
+    private final LongSupplier relatedHorizon;
+
+    /** The watermarks that have not been emitted, by the moment at which each was reached. */
+    private final NavigableMap<Long, Watermark> waiting = new TreeMap<>();
+
+    private long newest = Long.MIN_VALUE / 2;
+    private long activeMillis;
     private boolean hadRecord;
     private boolean idle;
 
-    /** @param nanos a clock that stands still under back-pressure */
-    Watermarks(Source.Time time, LongSupplier nanos, BooleanSupplier caughtUp) {
-        super(time.late());
-        this.idleAfter = time.idle();
-        this.nanos = nanos;
-        this.caughtUp = caughtUp;
-        this.activeNanos = nanos.getAsLong();
+    Watermarks(Source.Time time, Clock clock, LongSupplier ownHorizon, LongSupplier relatedHorizon) {
+        this.time = time;
+        this.clock = clock;
+        this.ownHorizon = ownHorizon;
+        this.relatedHorizon = relatedHorizon;
+        this.activeMillis = clock.unixMillis();
     }
 
-    static WatermarkStrategy<RowData> of(Source.Time time, CaughtUpFlag flag) {
-        FlagReader reader = new FlagReader(flag);
-        return context -> new Watermarks(time, context.getInputActivityClock()::relativeTimeNanos, reader::isSet);
+    /**
+     * @param own the object with the horizon of this source
+     * @param related the objects of the unbounded sources that share a step with it, including its own
+     */
+    static WatermarkStrategy<RowData> of(Source.Time time, String own, Set<String> related) {
+        HorizonReader reader = new HorizonReader(own, related);
+        return _ -> new Watermarks(time, Machine.clock(), () -> reader.get(own).unixMillis(), reader::related);
     }
 
     @Override
     public void onEvent(RowData row, long timestamp, WatermarkOutput output) {
         hadRecord = true;
-        super.onEvent(row, timestamp, output);
+        newest = Math.max(newest, timestamp);
+        if (idle) {
+            idle = false;
+            output.markActive();
+        }
     }
 
     @Override
     public void onPeriodicEmit(WatermarkOutput output) {
-        activeNanos = hadRecord ? nanos.getAsLong() : activeNanos;
-        hadRecord = false;
-        boolean wasIdle = idle;
-        idle = nanos.getAsLong() - activeNanos > idleAfter.toNanos() && caughtUp.getAsBoolean();
-        if (idle && !wasIdle) {
-            output.markIdle();
-        } else if (!idle) {
-            if (wasIdle) {
-                output.markActive();
+        long now = clock.unixMillis();
+        if (hadRecord) {
+            hadRecord = false;
+            activeMillis = now;
+            if (waiting.size() == WAITING_MAX) {
+                waiting.pollLastEntry();
             }
-            super.onPeriodicEmit(output);
+            waiting.put(now, new Watermark(newest - time.late().toMillis() - 1));
+        }
+        Map<Long, Watermark> due = waiting.headMap(relatedHorizon.getAsLong());
+        if (!due.isEmpty()) {
+            due.values().forEach(output::emitWatermark);
+            due.clear();
+        } else if (!idle
+                && waiting.isEmpty()
+                && Math.min(now, ownHorizon.getAsLong())
+                        > activeMillis + time.idle().toMillis()) {
+            idle = true;
+            output.markIdle();
         }
     }
 
-    /** Reads the flag in the background, for all partitions of a task. */
-    private static final class FlagReader implements Serializable {
-        private static final Duration INTERVAL = Duration.ofSeconds(2);
-        private static final Duration VALID = INTERVAL.multipliedBy(3);
+    /** Reads the horizons in the background, for all partitions of a task. */
+    @SuppressWarnings("serial") // The set is serializable.
+    private static final class HorizonReader implements Serializable {
+        private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-        private final CaughtUpFlag flag;
-        private transient @Nullable CompletableFuture<Boolean> reading;
+        private final String own;
+        private final Set<String> related;
+        private final Map<String, Horizon> horizons = new ConcurrentHashMap<>();
+        private transient @Nullable CompletableFuture<?> reading;
         private long requestedNanos;
-        private long answeredNanos;
-        private boolean set;
 
-        FlagReader(CaughtUpFlag flag) {
-            this.flag = flag;
+        HorizonReader(String own, Set<String> related) {
+            this.own = own;
+            this.related = related;
         }
 
-        boolean isSet() {
-            if (reading != null && reading.isDone()) {
-                set = reading.state() == Future.State.SUCCESS && reading.resultNow();
-                answeredNanos = requestedNanos;
-            }
-            if (reading == null
-                    || (reading.isDone()
-                            && Machine.ticker().since(requestedNanos).compareTo(INTERVAL) > 0)) {
+        /** The only partition of a source does not wait for itself. */
+        long related() {
+            return related.stream()
+                    .filter(object -> !object.equals(own) || get(own).partitions() > 1)
+                    .mapToLong(object -> get(object).unixMillis())
+                    .min()
+                    .orElse(Long.MAX_VALUE);
+        }
+
+        Horizon get(String object) {
+            if (reading == null || (reading.isDone() && Machine.ticker().nanos() - requestedNanos > INTERVAL_NANOS)) {
                 requestedNanos = Machine.ticker().nanos();
-                reading = CompletableFuture.supplyAsync(
-                        flag::isSet, Thread.ofVirtual().inheritInheritableThreadLocals(false)::start);
+                reading = CompletableFuture.runAsync(
+                        () -> related.forEach(each -> Horizon.read(each).ifPresent(read -> horizons.put(each, read))),
+                        Thread.ofVirtual().inheritInheritableThreadLocals(false)::start);
             }
-            return set && Machine.ticker().since(answeredNanos).compareTo(VALID) < 0;
+            return horizons.getOrDefault(object, Horizon.UNKNOWN);
         }
     }
 }
