@@ -33,7 +33,7 @@ import meridian.pipeline.Connections;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
-import meridian.server.ApiServer;
+import meridian.server.HttpServer;
 import org.jspecify.annotations.Nullable;
 
 /** Wires up the pipelines on one node, and has a {@link Runner} for each that is or was assigned to it. */
@@ -50,7 +50,7 @@ final class RunningFlow implements RunningComponent {
     private final Statuses statuses;
     private final Scheduler scheduler;
     private final Map<String, Runner> runners = new ConcurrentHashMap<>();
-    private final Optional<ApiServer> server;
+    private final Optional<HttpServer> server;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
     private final List<Runnable> unwatch;
     private volatile boolean used;
@@ -76,7 +76,7 @@ final class RunningFlow implements RunningComponent {
         Webhooks webhooks = new Webhooks(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()
-                : Optional.of(new ApiServer(
+                : Optional.of(new HttpServer(
                         node.listen(config.port(), CONNECTIONS_MAX), Webhooks.BODY_BYTES_MAX, BUFFER_BYTES, webhooks));
         new FlowOperations(node, state, resources, new Deployer(resources, workers), statuses).register();
         new FlowMetrics(resources, runners).bind(webhooks, this::failing);
@@ -209,7 +209,7 @@ final class RunningFlow implements RunningComponent {
     @Override
     public void close() {
         unwatch.forEach(Runnable::run);
-        server.ifPresent(ApiServer::close);
+        server.ifPresent(HttpServer::close);
         runners.values().forEach(Runner::close);
     }
 }

@@ -31,13 +31,13 @@ import meridian.pipeline.Names;
 import meridian.pipeline.Source;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
-import meridian.server.ApiServer;
+import meridian.server.HttpServer;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.store.Reply;
 
 /** Appends the JSON of {@code POST /PIPELINE/SOURCE} to the source's topic, whether or not its worker runs. */
-final class Webhooks implements ApiServer.Handler {
+final class Webhooks implements HttpServer.Handler {
     static final int BODY_BYTES_MAX = 1 << 20;
     private static final int RECORDS_MAX = 10_000;
     private static final int PENDING_BYTES_MAX = 8 << 20;

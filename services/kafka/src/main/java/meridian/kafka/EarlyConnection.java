@@ -5,7 +5,6 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
@@ -13,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.server.Listener;
+import meridian.server.RelayHandler;
 import meridian.server.Tasks;
 
 /** A connection that arrived before the broker was ready. It waits for the broker, and is then relayed to it. */
@@ -104,13 +104,13 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
         }
         ChannelFuture connecting = ports.relays()
                 .client(channel.eventLoop())
-                .handler(new Forwarder(channel))
+                .handler(new RelayHandler(channel))
                 .connect(own, new InetSocketAddress(own.getAddress(), 0));
         connecting.addListener(connected -> {
             Channel broker = connecting.channel();
             if (connected.isSuccess() && channel.isActive()) {
                 broker.writeAndFlush(received);
-                channel.pipeline().replace(this, "relay", new Forwarder(broker));
+                channel.pipeline().replace(this, "relay", new RelayHandler(broker));
                 channel.config().setAutoRead(true);
             } else {
                 broker.close();
@@ -123,36 +123,5 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         Tasks.report(cause);
         context.close();
-    }
-
-    /** One direction of a relay, with backpressure. */
-    private static final class Forwarder extends ChannelInboundHandlerAdapter {
-        private final Channel other;
-
-        Forwarder(Channel other) {
-            this.other = other;
-        }
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            other.writeAndFlush(message);
-            context.channel().config().setAutoRead(other.isWritable());
-        }
-
-        @Override
-        public void channelWritabilityChanged(ChannelHandlerContext context) {
-            other.config().setAutoRead(context.channel().isWritable());
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            Tasks.report(cause);
-            context.close();
-        }
     }
 }

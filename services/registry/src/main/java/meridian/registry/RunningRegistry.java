@@ -43,7 +43,7 @@ import meridian.registry.replica.Replica;
 import meridian.registry.replica.Timers;
 import meridian.registry.replica.Writer;
 import meridian.server.AdminHandler;
-import meridian.server.ApiServer;
+import meridian.server.HttpServer;
 import meridian.server.MetricSource;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -65,7 +65,7 @@ final class RunningRegistry implements RunningComponent {
     private final SelfRegistration self;
     private final Rpc<Boolean, Boolean> registerSelf;
     private final ConsulApi api;
-    private final Optional<ApiServer> http;
+    private final Optional<HttpServer> http;
     private final Optional<DnsServer> dns;
     private volatile @Nullable CompletableFuture<?> ready;
     private boolean started;
@@ -102,7 +102,7 @@ final class RunningRegistry implements RunningComponent {
                 registry, config.port(), config.http(), config.checks(), checks.runner(), requests("http"));
         DnsResponder responder = new DnsResponder(registry, config.dns(), locator, requests("dns"));
         Optional<Startup> listening = Optional.of(config.startup()).filter(startup -> startup != Startup.NEVER);
-        this.http = listening.map(_ -> new ApiServer(
+        this.http = listening.map(_ -> new HttpServer(
                 node.listen(config.port(), config.http().connectionsMax()),
                 ConsulApi.BODY_BYTES_MAX,
                 config.http().bufferBytes() / 2,
@@ -296,7 +296,7 @@ final class RunningRegistry implements RunningComponent {
 
     @Override
     public void close() {
-        http.ifPresent(ApiServer::close);
+        http.ifPresent(HttpServer::close);
         dns.ifPresent(DnsServer::close);
         api.close();
         checks.close();

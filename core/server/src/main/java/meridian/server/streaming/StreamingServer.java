@@ -1,6 +1,5 @@
 package meridian.server.streaming;
 
-import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -59,12 +58,7 @@ public final class StreamingServer implements AutoCloseable {
     }
 
     private static HttpServerCodec codec() {
-        return new HttpServerCodec(new HttpDecoderConfig()
-                .setMaxInitialLineLength(HEAD_BYTES_MAX)
-                .setMaxHeaderSize(HEAD_BYTES_MAX)
-                .setMaxChunkSize(PIECE_BYTES_MAX)
-                .setHeadersFactory(new FewHeaders())
-                .setTrailersFactory(new FewHeaders()));
+        return new HttpServerCodec(FewHeaders.decoderConfig(HEAD_BYTES_MAX).setMaxChunkSize(PIECE_BYTES_MAX));
     }
 
     public int port() {

@@ -20,12 +20,12 @@ import meridian.registry.check.CheckRunner;
 import meridian.registry.lookup.Registry;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
-import meridian.server.ApiServer;
+import meridian.server.HttpServer;
 import meridian.server.PortConfig;
 import meridian.store.Reply;
 
 /** Consul's HTTP API: authenticates a request on its event loop, and passes it to its route. */
-public final class ConsulApi implements ApiServer.Handler, AutoCloseable {
+public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
     /** Consul's limit for a value and for a transaction. */
     public static final int BODY_BYTES_MAX = 512 << 10;
 

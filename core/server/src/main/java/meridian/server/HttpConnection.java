@@ -5,17 +5,20 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -30,9 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One connection of an {@link ApiServer}. It serves one request at a time, and closes rather than queue another. */
-final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
-    private static final Logger LOG = LoggerFactory.getLogger(ApiConnection.class);
+/** One connection of an {@link HttpServer}. It serves one request at a time, and closes rather than queue another. */
+final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
     private static final int HEAD_BYTES_MAX = 8 << 10;
 
@@ -41,17 +44,20 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private static final int LINGER_SECONDS = 2;
 
+    /** A client that reads nothing of a stream for this long is considered gone. */
+    private static final int READER_SECONDS_MAX = 30;
+
     private final Listener.Client client;
     private final Channel channel;
     private final boolean onLoopback;
-    private final Limits limits;
-    private final ApiServer.Handler handler;
+    private final HttpServer.Limits limits;
+    private final HttpServer.Handler handler;
 
     private @Nullable HttpRequest head;
     private ByteArrayOutputStream body = new ByteArrayOutputStream(0);
 
-    /** From the end of a request until its response has been written. */
-    private @Nullable CompletableFuture<AdminResponse> pending;
+    /** It is set from the end of a request until its response has been written. */
+    private @Nullable CompletableFuture<?> pending;
 
     /** Whether a part of a request has arrived. */
     private boolean receiving;
@@ -61,26 +67,18 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
     private ConnectionBuffers buffers;
     private volatile boolean authenticated;
 
-    /** Shared by all connections of a server. */
-    record Limits(int bodyBytesMax, ConnectionBuffers unauthenticated, ConnectionBuffers authenticated) {}
-
-    ApiConnection(Listener.Client client, boolean onLoopback, Limits limits, ApiServer.Handler handler) {
+    HttpConnection(Listener.Client client, boolean onLoopback, HttpServer.Limits limits, HttpServer.Handler handler) {
         this.client = client;
         this.channel = client.channel();
         this.onLoopback = onLoopback;
         this.limits = limits;
-        this.buffers = limits.unauthenticated;
+        this.buffers = limits.unauthenticated();
         this.handler = handler;
     }
 
     /** The decoder that must precede this handler. */
     ChannelHandler decoder() {
-        HttpDecoderConfig config = new HttpDecoderConfig()
-                .setMaxInitialLineLength(HEAD_BYTES_MAX)
-                .setMaxHeaderSize(HEAD_BYTES_MAX)
-                .setHeadersFactory(new FewHeaders())
-                .setTrailersFactory(new FewHeaders());
-        return new HttpRequestDecoder(config) {
+        return new HttpRequestDecoder(FewHeaders.decoderConfig(HEAD_BYTES_MAX)) {
             @Override
             protected void decode(ChannelHandlerContext context, ByteBuf input, List<Object> out) throws Exception {
                 receiving = true;
@@ -94,6 +92,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
         receiving = !(part instanceof LastHttpContent);
         closing |= pending != null;
         if (closing) {
+            if (pending == null && !receiving) {
+                // A rejected request has ended.
+                channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            }
             return;
         }
         if (part.decoderResult().isFailure()) {
@@ -120,10 +122,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private boolean fits(long bodyBytes) {
-        if (bodyBytes > limits.bodyBytesMax) {
+        if (bodyBytes > limits.bodyBytesMax()) {
             reject(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE.code(),
-                    "The request body exceeds " + limits.bodyBytesMax + " bytes.");
+                    "The request body exceeds " + limits.bodyBytesMax() + " bytes.");
         }
         return !closing;
     }
@@ -138,7 +140,9 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         head = null;
         body = new ByteArrayOutputStream(0);
-        closing = !HttpUtil.isKeepAlive(complete) || complete.protocolVersion().equals(HttpVersion.HTTP_1_0);
+        closing = !limits.keepAlive()
+                || !HttpUtil.isKeepAlive(complete)
+                || complete.protocolVersion().equals(HttpVersion.HTTP_1_0);
         boolean headersOnly = complete.method().equals(HttpMethod.HEAD);
         CompletableFuture<AdminResponse> response = handler.handle(request, () -> {
             authenticated = true;
@@ -149,7 +153,15 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
             send(response, headersOnly);
         } else {
             hold(request.size());
-            response.whenCompleteAsync((_, _) -> send(response, headersOnly), channel.eventLoop());
+            response.whenCompleteAsync(
+                    (_, _) -> {
+                        try {
+                            send(response, headersOnly);
+                        } catch (RuntimeException e) {
+                            channel.pipeline().fireExceptionCaught(e);
+                        }
+                    },
+                    channel.eventLoop());
         }
     }
 
@@ -159,6 +171,10 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         hold(0);
+        if (response.join().stream().isPresent()) {
+            startStream(response.join());
+            return;
+        }
         ChannelFuture written = write(response.join(), headersOnly);
         if (!written.isDone()) {
             hold(response.join().body().length());
@@ -172,6 +188,41 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
         });
     }
 
+    /** A stream has no length, so it ends with its connection. */
+    private void startStream(AdminResponse response) {
+        if (!limits.streams().tryAcquire()) {
+            reject(AdminResponse.UNAVAILABLE, "Too many open event streams.");
+            return;
+        }
+        closing = true;
+        channel.write(describe(response, new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK)));
+        // Only a copy may be canceled: a task that never ran would not release its permit.
+        pending = Tasks.run(() -> stream(response)).copy();
+    }
+
+    private void stream(AdminResponse response) {
+        Thread writer = Thread.currentThread();
+        try {
+            channel.closeFuture().addListener(_ -> writer.interrupt());
+            writePart(response.body());
+            response.stream().orElseThrow().write(this::writePart);
+        } catch (InterruptedException _) {
+            // The client is gone.
+        } catch (RuntimeException e) {
+            LOG.warn("A stream was aborted", e);
+        } finally {
+            limits.streams().release();
+            channel.close();
+        }
+    }
+
+    private void writePart(Bytes part) throws InterruptedException {
+        ChannelFuture written = channel.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part.array())));
+        if (!written.await(READER_SECONDS_MAX, TimeUnit.SECONDS) || !written.isSuccess()) {
+            throw new InterruptedException("the client is not reading");
+        }
+    }
+
     /** Closing at once would reset the connection while the client still sends, and lose the response. */
     private void reject(int status, String message) {
         closing = true;
@@ -180,17 +231,32 @@ final class ApiConnection extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private ChannelFuture write(AdminResponse response, boolean headersOnly) {
-        FullHttpResponse message = HttpResponder.whole(response);
+        ByteBuf content = headersOnly
+                ? Unpooled.EMPTY_BUFFER
+                : Unpooled.wrappedBuffer(response.body().array());
+        HttpResponse message =
+                describe(response, new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK, content));
+        HttpUtil.setContentLength(message, response.body().length());
+        return channel.writeAndFlush(message);
+    }
+
+    /** Copies the status and the headers, and forbids browsers to guess the content's type or to pass it to another site. */
+    private HttpResponse describe(AdminResponse response, HttpResponse message) {
+        message.headers()
+                .set(HttpHeaderNames.CONTENT_TYPE, response.contentType())
+                .set("x-content-type-options", "nosniff")
+                .set("cross-origin-resource-policy", "same-origin");
+        response.headers().forEach(message.headers()::set);
         HttpUtil.setKeepAlive(message, !closing);
-        return channel.writeAndFlush(headersOnly ? message.replace(Unpooled.EMPTY_BUFFER) : message);
+        return message.setStatus(HttpResponseStatus.valueOf(response.status()));
     }
 
     private void hold(long bytes) {
         long next = channel.isActive() ? bytes : 0;
         if (next != held) {
-            if (authenticated && buffers == limits.unauthenticated) {
+            if (authenticated && buffers == limits.unauthenticated()) {
                 buffers.hold(channel, 0);
-                buffers = limits.authenticated;
+                buffers = limits.authenticated();
             }
             held = next;
             buffers.hold(channel, next);

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
-class ApiServerTest {
+class HttpConnectionTest {
     private final CompletableFuture<AdminResponse> longPoll = new CompletableFuture<>();
     private final CompletableFuture<Boolean> polling = new CompletableFuture<>();
 
     @AutoClose
-    private final ApiServer server = new ApiServer(
+    private final HttpServer server = new HttpServer(
             Listener.bind(
                     Sockets.alone(1, EventLoops.Io.AUTO),
                     "test.listen",
