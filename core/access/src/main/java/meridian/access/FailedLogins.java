@@ -1,10 +1,10 @@
 package meridian.access;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.AddressBlock;
+import meridian.base.LruMap;
 import meridian.base.Ticker;
 
 /**
@@ -27,12 +27,7 @@ public final class FailedLogins {
         this.pauseMax = config.lockoutMax();
         // Concurrent attempts count as failed until they succeed.
         this.free = Math.max(FREE, config.hashingThreads() + 1);
-        this.failures = new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<Origin, Failures> eldest) {
-                return size() > config.failuresRememberedMax();
-            }
-        };
+        this.failures = new LruMap<>(config.failuresRememberedMax());
     }
 
     /** @param user empty for the total of all users */

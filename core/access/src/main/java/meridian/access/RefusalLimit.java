@@ -2,6 +2,8 @@ package meridian.access;
 
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 import meridian.base.Ticker;
 
 /**
@@ -41,19 +43,16 @@ public final class RefusalLimit implements AuditTrail {
         return log.wantsWrites();
     }
 
-    /** A token bucket. */
     private final class Bucket {
-        private long fullAtNanos = ticker.nanos();
+        private final RateLimiter limiter = new RateLimiter(new Rate(1, INTERVAL, BURST), ticker.nanos());
         private long dropped;
 
         synchronized void record(AuditEntry entry) {
-            long now = ticker.nanos();
-            long debt = Math.max(0, fullAtNanos - now) + INTERVAL.toNanos();
-            if (debt > BURST * INTERVAL.toNanos() || diskFull.getAsBoolean()) {
+            if (diskFull.getAsBoolean() || !limiter.allows(ticker.nanos())) {
                 dropped++;
                 return;
             }
-            fullAtNanos = now + debt;
+
             String reason =
                     dropped == 0 ? entry.reason() : "(" + dropped + " earlier refusals were dropped) " + entry.reason();
             log.record(new AuditEntry(

@@ -7,7 +7,6 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import javax.crypto.Mac;
@@ -16,6 +15,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Clock;
+import meridian.base.LruMap;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
@@ -50,12 +50,7 @@ public final class Tokens {
         this.clock = clock;
         this.ticker = ticker;
         this.randomness = randomness;
-        this.uses = new LinkedHashMap<>(16, 0.75f, true) {
-            @Override
-            protected boolean removeEldestEntry(Map.Entry<String, Use> eldest) {
-                return size() > config.tokensRememberedMax();
-            }
-        };
+        this.uses = new LruMap<>(config.tokensRememberedMax());
     }
 
     /** A token's claims. */

@@ -1,8 +1,10 @@
 package meridian.net;
 
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import meridian.base.LruMap;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 import meridian.base.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +28,11 @@ final class WarningLimiter {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(WarningLimiter.class);
-    private static final Duration PAUSE = Duration.ofMinutes(1);
+    private static final Rate RATE = new Rate(1, Duration.ofMinutes(1), 1);
     private static final int REMEMBERED_MAX = 1_024;
 
     private final Ticker ticker;
-    private final Map<Warning, Long> lastNanos = new LinkedHashMap<>();
+    private final Map<Warning, RateLimiter> limiters = new LruMap<>(REMEMBERED_MAX);
 
     WarningLimiter(Ticker ticker) {
         this.ticker = ticker;
@@ -45,17 +47,10 @@ final class WarningLimiter {
         }
     }
 
-    private synchronized boolean isNews(Warning errorMessage) {
+    private synchronized boolean isNews(Warning warning) {
         long now = ticker.nanos();
-        Long last = lastNanos.get(errorMessage);
-        if (last != null && now - last < PAUSE.toNanos()) {
-            return false;
-        }
-        lastNanos.put(errorMessage, now);
-        if (lastNanos.size() > REMEMBERED_MAX) {
-            lastNanos.remove(lastNanos.keySet().iterator().next());
-        }
-        return true;
+        return limiters.computeIfAbsent(warning, _ -> new RateLimiter(RATE, now))
+                .allows(now);
     }
 
     private record Warning(Cause cause, String origin) {}

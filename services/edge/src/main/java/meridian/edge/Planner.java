@@ -99,7 +99,7 @@ final class Planner implements AutoCloseable {
         this.subjects = context.node().flatMap(node -> node.context().find(Subjects.class));
         this.scaled = context.node().map(GatewayNode::scaled);
         this.serving = first;
-        this.guardPorts = meridian.edge.guard.Ports.of(
+        this.guardPorts = new meridian.edge.guard.Ports(
                 ports.clock(), ports.ticker(), ports.randomness(), ports.disk(), context.users());
         this.names = new DnsResolver(first.dns(), loops.resolver());
         this.directories = new EnumMap<>(Discovery.By.class);
@@ -177,7 +177,7 @@ final class Planner implements AutoCloseable {
     }
 
     private Guard guard(Guarded guarded) {
-        return guards.computeIfAbsent(guarded, _ -> new Guard(guarded.name(), guarded.config(), guardPorts));
+        return guards.computeIfAbsent(guarded, _ -> new Guard(guarded.config(), guardPorts));
     }
 
     /** Applies the current order of the cluster's regions to the services that balance by it. */

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import meridian.edge.quota.Quota;
+import meridian.base.RateLimiter;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.Tasks;
@@ -20,16 +20,16 @@ final class Basic implements Login {
     private final String challenge;
     private final Reply wrong;
     private final List<String> ownHeaders;
-    private final Quota tries;
+    private final RateLimiter tries;
     private final CredentialVerifier vetting;
     private final PeriodicRefresh<Users> users;
 
-    Basic(String name, String realm, BasicConfig config, Ports ports) {
+    Basic(String realm, BasicConfig config, Ports ports) {
         this.config = config;
         this.challenge = "Basic realm=\"" + realm + "\", charset=\"UTF-8\"";
         this.wrong = Login.unauthorized(challenge, "The name or the password is wrong.");
         this.ownHeaders = config.userHeader().stream().toList();
-        this.tries = ports.quotas().open(name + "/tries", config.tries(), config.clientsMax());
+        this.tries = ports.rateLimiter(config.tries(), config.clientsMax());
         this.vetting = new CredentialVerifier(
                 "passwords", config.rememberedMax(), config.threads(), config.waitingMax(), ports.randomness());
         this.users = new PeriodicRefresh<>(
@@ -72,7 +72,7 @@ final class Basic implements Login {
                     if (!isRight(credentials)) {
                         return Verdict.wrong(wrong);
                     }
-                    tries.release(client, now);
+                    tries.release(client);
                     return Verdict.right(now + config.remember().toNanos());
                 },
                 threads);

@@ -3,7 +3,7 @@ package meridian.edge.guard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import meridian.edge.quota.Rate;
+import meridian.base.Rate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
@@ -32,7 +32,7 @@ public record BasicConfig(
                 fields.value("refresh", Kinds.DURATION, "10s", "How often the file is reloaded."),
                 fields.optional("user-header", Kinds.TEXT, "A header that passes the user name to the origin."),
                 fields.value("forward", Kinds.YES_OR_NO, "false", "Whether the password is forwarded to the origin."),
-                fields.value("tries", Rate.KIND, "10/m", "The rate limit for wrong passwords per client."),
+                fields.value("tries", RateConfig.RATE, "10/m", "The rate limit for wrong passwords per client."),
                 fields.value("clients-max", Kinds.COUNT, "10000", "How many clients are tracked for that limit."),
                 fields.value("remember", Kinds.DURATION, "5m", "How long a verified password is cached."),
                 fields.value("remembered-max", Kinds.COUNT, "10000", "How many verified passwords are cached."),

@@ -1,11 +1,12 @@
 package meridian.edge.guard;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
+import meridian.base.AddressBlock;
 import meridian.base.Randomness;
 
 /** Maps clients to rate limit keys. */
 final class Clients {
-    private static final int V4_BYTES = 4;
 
     /** Not the prefix of any assigned IPv6 address. */
     private static final long V4_MARK = 0xffffL << 32;
@@ -27,12 +28,7 @@ final class Clients {
 
     /** For IPv6 the /64 prefix, since one machine may use all of it. */
     static long number(InetAddress address) {
-        byte[] bytes = address.getAddress();
-        long number = 0;
-        for (int i = 0; i < Math.min(bytes.length, Long.BYTES); i++) {
-            number = number << Byte.SIZE | (bytes[i] & 0xff);
-        }
-        return bytes.length == V4_BYTES ? number | V4_MARK : number;
+        return AddressBlock.of(address).prefix() | (address instanceof Inet4Address ? V4_MARK : 0);
     }
 
     /**

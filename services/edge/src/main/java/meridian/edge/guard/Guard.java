@@ -21,20 +21,17 @@ public final class Guard implements AutoCloseable {
     private final @Nullable SecurityHeaders securityHeaders;
 
     /**
-     * @param name rate limits with the same name may be shared, also across nodes
      * @throws IllegalArgumentException if a configured file cannot be used
      */
-    public Guard(String name, GuardConfig config, Ports ports) {
+    public Guard(GuardConfig config, Ports ports) {
         this.cors = config.cors().map(it -> new Cors(it, config.override())).orElse(null);
         this.securityHeaders = config.securityHeaders() ? new SecurityHeaders(config.override()) : null;
-        this.logins = Logins.of(name, config, ports).orElse(null);
+        this.logins = Logins.of(config, ports).orElse(null);
         List<Check> all = new ArrayList<>();
         if (Lists.areNeededFor(config)) {
             all.add(new Lists(config));
         }
-        for (int i = 0; i < config.rates().size(); i++) {
-            all.add(new RateLimit(name + "/rate-" + i, config.rates().get(i), ports));
-        }
+        config.rates().forEach(rate -> all.add(new RateLimit(rate, ports)));
         // Preflight requests carry no credentials, so this comes before authentication.
         if (cors != null) {
             all.add(cors);

@@ -29,7 +29,7 @@ final class Logins implements Check, AutoCloseable {
         this.missing = reply;
     }
 
-    static Optional<Logins> of(String name, GuardConfig config, Ports ports) {
+    static Optional<Logins> of(GuardConfig config, Ports ports) {
         List<Login> logins = new ArrayList<>();
         config.tokens()
                 .ifPresent(tokens -> logins.add(new TokenLogin(
@@ -38,7 +38,7 @@ final class Logins implements Check, AutoCloseable {
                         ports.users()
                                 .orElseThrow(() -> new IllegalArgumentException(
                                         "guard.tokens needs the cluster's users: run the gateway in a node")))));
-        config.basic().ifPresent(basic -> logins.add(new Basic(name, config.realm(), basic, ports)));
+        config.basic().ifPresent(basic -> logins.add(new Basic(config.realm(), basic, ports)));
         config.jwt().ifPresent(jwt -> logins.add(new Jwt(config.realm(), jwt, ports)));
         return logins.isEmpty() ? Optional.empty() : Optional.of(new Logins(List.copyOf(logins)));
     }

@@ -1,7 +1,7 @@
 package meridian.edge.guard;
 
 import java.util.Optional;
-import meridian.edge.quota.Rate;
+import meridian.base.Rate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -12,6 +12,8 @@ import meridian.server.config.Kinds;
  * @param header identifies clients, if the limit is by header
  */
 public record RateConfig(Rate rate, By by, Optional<String> header, int clientsMax) {
+    static final Kind<Rate> RATE = Kind.of("a rate such as 100/s, 10/m or 5/h", "100/s", Rate::parse);
+
     public RateConfig {
         if ((by == By.HEADER) != header.isPresent()) {
             throw new IllegalArgumentException("by: header and header: NAME belong together; one of them is missing");
@@ -27,7 +29,7 @@ public record RateConfig(Rate rate, By by, Optional<String> header, int clientsM
     }
 
     static RateConfig read(Fields fields) {
-        Rate rate = fields.value("limit", Rate.KIND, "100/s", "Allowed requests per second, minute or hour.");
+        Rate rate = fields.value("limit", RATE, "100/s", "Allowed requests per second, minute or hour.");
         Optional<Integer> burst = fields.optional(
                 "burst",
                 Kinds.COUNT,

@@ -3,8 +3,8 @@ package meridian.edge.guard;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
-import meridian.edge.quota.Quota;
-import meridian.edge.quota.Rate;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;
@@ -15,14 +15,13 @@ final class RateLimit implements Check {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private final RateConfig config;
-    private final Quota quota;
+    private final RateLimiter quota;
     private final Clients clients;
     private final String policy;
 
-    RateLimit(String name, RateConfig config, Ports ports) {
+    RateLimit(RateConfig config, Ports ports) {
         this.config = config;
-        this.quota =
-                ports.quotas().open(name, config.rate(), config.by() == RateConfig.By.ROUTE ? 1 : config.clientsMax());
+        this.quota = ports.rateLimiter(config.rate(), config.by() == RateConfig.By.ROUTE ? 1 : config.clientsMax());
         this.clients = new Clients(ports.randomness());
         this.policy = '"' + Kind.written(config.by()) + '"';
     }

@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
-import meridian.edge.quota.LocalQuotas;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.config.ConfigFile;
@@ -25,7 +24,7 @@ final class GuardFixture {
 
     GuardFixture() {
         SeededRandomness randomness = new SeededRandomness(2);
-        ports = new Ports(clock, ticker, randomness, disk, new LocalQuotas(ticker, randomness), Optional.empty());
+        ports = new Ports(clock, ticker, randomness, disk, Optional.empty());
     }
 
     void write(String file, String content) {
@@ -33,7 +32,7 @@ final class GuardFixture {
     }
 
     Guard guard(String yaml) {
-        return new Guard("test", ConfigFile.read(yaml, FOLDER, GuardConfig::read), ports);
+        return new Guard(ConfigFile.read(yaml, FOLDER, GuardConfig::read), ports);
     }
 
     /** The guard's decision, awaited if necessary. */

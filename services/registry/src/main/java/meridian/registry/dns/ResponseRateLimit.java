@@ -1,20 +1,20 @@
 package meridian.registry.dns;
 
 import java.net.InetAddress;
-import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.base.AddressBlock;
 import meridian.base.Randomness;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 import meridian.base.Ticker;
 
 /** Response rate limiting as in BIND, against amplification. Networks share a fixed table, so a flood takes no memory. */
 final class ResponseRateLimit {
-    private static final int SLOT_BITS = 14;
+    private static final int NETWORKS_MAX = 1 << 14;
 
-    private final int perSecond;
     private final Ticker ticker;
-    private final long multiplier;
-    private final int[] counts = new int[1 << SLOT_BITS];
-    private long windowStart;
+    private final RateLimiter limiter;
+    private final AtomicInteger limited = new AtomicInteger();
 
     enum Verdict {
         RESPOND,
@@ -24,19 +24,16 @@ final class ResponseRateLimit {
     }
 
     ResponseRateLimit(int perSecond, Ticker ticker, Randomness randomness) {
-        this.perSecond = perSecond;
+
         this.ticker = ticker;
-        this.multiplier = randomness.nextLong() | 1;
-        this.windowStart = ticker.nanos();
+        this.limiter = new RateLimiter(Rate.perSecond(perSecond), NETWORKS_MAX, ticker.nanos(), randomness.nextLong());
     }
 
-    synchronized Verdict admit(InetAddress client) {
-        if (ticker.since(windowStart).toSeconds() >= 1) {
-            Arrays.fill(counts, 0);
-            windowStart = ticker.nanos();
-        }
+    Verdict admit(InetAddress client) {
         long network = AddressBlock.of(client).prefix() >>> Byte.SIZE;
-        int count = ++counts[(int) ((network * multiplier) >>> (Long.SIZE - SLOT_BITS))];
-        return count <= perSecond ? Verdict.RESPOND : count % 2 == 0 ? Verdict.TRUNCATE : Verdict.DROP;
+        if (limiter.take(network, ticker.nanos()) == 0) {
+            return Verdict.RESPOND;
+        }
+        return limited.incrementAndGet() % 2 == 0 ? Verdict.TRUNCATE : Verdict.DROP;
     }
 }

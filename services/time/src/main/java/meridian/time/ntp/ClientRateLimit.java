@@ -1,11 +1,11 @@
 package meridian.time.ntp;
 
-import java.net.Inet4Address;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import meridian.base.AddressBlock;
+import meridian.base.LruMap;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 
 /**
  * Per-client rate limit: a number of responses per second, then one RATE kiss-o'-death per second. IPv6 clients are
@@ -15,36 +15,22 @@ final class ClientRateLimit {
     /** Beyond this the least recently seen client is evicted. */
     static final int CLIENTS_MAX = 4_096;
 
-    private static final int NETWORK_BYTES = 8;
-    private static final double NANOS_PER_SECOND = 1e9;
+    private static final Rate REFUSALS = Rate.perSecond(1);
 
-    private final int perSecond;
-    private final Map<InetAddress, Bucket> buckets = new LinkedHashMap<>(16, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<InetAddress, Bucket> eldest) {
-            return size() > CLIENTS_MAX;
-        }
-    };
+    private final Rate rate;
+    private final Map<AddressBlock, Client> clients = new LruMap<>(CLIENTS_MAX);
 
     ClientRateLimit(int perSecond) {
-        this.perSecond = perSecond;
+        this.rate = Rate.perSecond(perSecond);
     }
 
     Grant request(InetAddress client, long tick) {
-        return buckets.computeIfAbsent(network(client), any -> new Bucket(tick)).take(tick);
-    }
-
-    private static InetAddress network(InetAddress client) {
-        if (client instanceof Inet4Address) {
-            return client;
+        Client limits = clients.computeIfAbsent(
+                AddressBlock.of(client), _ -> new Client(new RateLimiter(rate, tick), new RateLimiter(REFUSALS, tick)));
+        if (limits.answers.allows(tick)) {
+            return Grant.ANSWER;
         }
-        byte[] address = client.getAddress();
-        Arrays.fill(address, NETWORK_BYTES, address.length, (byte) 0);
-        try {
-            return InetAddress.getByAddress(address);
-        } catch (UnknownHostException e) {
-            throw new IllegalStateException("an address of " + address.length + " bytes", e);
-        }
+        return limits.refusals.allows(tick) ? Grant.REFUSAL : Grant.SILENCE;
     }
 
     /** What a client gets. */
@@ -54,28 +40,5 @@ final class ClientRateLimit {
         SILENCE
     }
 
-    private final class Bucket {
-        private double tokens = perSecond;
-        private long filled;
-        private long refused;
-
-        Bucket(long tick) {
-            this.filled = tick;
-            this.refused = tick - (long) NANOS_PER_SECOND;
-        }
-
-        Grant take(long tick) {
-            tokens = Math.min(perSecond, tokens + (tick - filled) / NANOS_PER_SECOND * perSecond);
-            filled = tick;
-            if (tokens >= 1) {
-                tokens--;
-                return Grant.ANSWER;
-            }
-            if (tick - refused >= NANOS_PER_SECOND) {
-                refused = tick;
-                return Grant.REFUSAL;
-            }
-            return Grant.SILENCE;
-        }
-    }
+    private record Client(RateLimiter answers, RateLimiter refusals) {}
 }

@@ -1,20 +1,15 @@
 package meridian.time.ntp;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import meridian.base.LruMap;
 
 /** Transmit timestamps of recent responses, for interleaved mode. All times are in NTP format. */
 final class InterleavedTimestamps {
     /** Beyond this the oldest is evicted, and its client gets a basic-mode response. */
     static final int RESPONSES_MAX = 4_096;
 
-    private final Map<Long, Long> left = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
-            return size() > RESPONSES_MAX;
-        }
-    };
+    private final Map<Long, Long> left = new LruMap<>(RESPONSES_MAX);
 
     /** @param mark the request's receive timestamp */
     void keep(long mark, long time) {

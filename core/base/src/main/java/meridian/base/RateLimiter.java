@@ -1,14 +1,16 @@
-package meridian.edge.quota;
+package meridian.base;
+
+import java.util.Arrays;
 
 /**
- * Rate limiter using the generic cell rate algorithm (ITU-T I.371): it stores only each client's theoretical arrival
+ * A thread-safe rate limiter with fixed memory. It uses the generic cell rate algorithm (ITU-T I.371): it stores only each client's theoretical arrival
  * time. Once that has passed the client is like an unknown one, so evicting it loses nothing.
  *
  * <p>Each client hashes, by a secret, to one small group of slots. When all are busy, a new client takes over the slot
  * that is free soonest, including its time. So a group's earliest time never decreases, and an evicted client cannot
  * exceed its rate.
  */
-final class LocalQuota implements Quota {
+public final class RateLimiter {
     private static final int PLACES = 16;
     private static final int LOCKS = 64;
     private static final long SPREAD = 0x9e3779b97f4a7c15L;
@@ -20,10 +22,19 @@ final class LocalQuota implements Quota {
     private final int groups;
     private final long[] clients;
     private final long[] busyUntil;
-    private final Object[] locks = new Object[LOCKS];
+    private final Object[] locks;
 
-    /** @param secret determines which clients share a group */
-    LocalQuota(Rate rate, int clientsMax, long begin, long secret) {
+    /** Creates a limiter for a single client, to be used with {@link #allows}. */
+    public RateLimiter(Rate rate, long begin) {
+        this(rate, 1, begin, 0);
+    }
+
+    /**
+     * Creates a limiter for many clients. All times are readings of a {@link Ticker}.
+     *
+     * @param secret determines which clients share a group
+     */
+    public RateLimiter(Rate rate, int clientsMax, long begin, long secret) {
         this.interval = rate.intervalNanos();
         this.ahead = Math.multiplyExact(interval, rate.burst() - 1L);
         this.begin = begin;
@@ -31,12 +42,16 @@ final class LocalQuota implements Quota {
         this.groups = Math.ceilDiv(clientsMax, PLACES);
         this.clients = new long[Math.multiplyExact(groups, PLACES)];
         this.busyUntil = new long[clients.length];
-        for (int i = 0; i < LOCKS; i++) {
-            locks[i] = new Object();
-        }
+        this.locks = new Object[Math.min(groups, LOCKS)];
+        Arrays.setAll(locks, _ -> new Object());
     }
 
-    @Override
+    /** Counts a request of the single client, unless it exceeds the rate. */
+    public boolean allows(long now) {
+        return take(0, now) == 0;
+    }
+
+    /** Counts a request and returns 0. If it exceeds the rate, it is not counted, and this returns the nanoseconds until a retry. */
     public long take(long client, long now) {
         long time = now - begin;
         int group = group(client);
@@ -53,8 +68,8 @@ final class LocalQuota implements Quota {
         }
     }
 
-    @Override
-    public void release(long client, long now) {
+    /** Refunds the client's last counted request. */
+    public void release(long client) {
         int group = group(client);
         synchronized (locks[group % LOCKS]) {
             int place = place(group, client);
@@ -70,7 +85,7 @@ final class LocalQuota implements Quota {
         return (int) Long.remainderUnsigned(mixed ^ (mixed >>> 29), groups);
     }
 
-    /** The client's own slot, or else the one that is free soonest. */
+    /** Returns the client's own slot, or else the one that is free soonest. */
     private int place(int group, long client) {
         int soonest = group * PLACES;
         for (int place = group * PLACES; place < (group + 1) * PLACES; place++) {

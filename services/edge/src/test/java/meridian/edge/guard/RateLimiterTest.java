@@ -1,4 +1,4 @@
-package meridian.edge.quota;
+package meridian.edge.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,11 +10,13 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.base.Rate;
+import meridian.base.RateLimiter;
 import meridian.testkit.Gen;
 import meridian.testkit.Property;
 import org.junit.jupiter.api.Test;
 
-class LocalQuotaTest {
+class RateLimiterTest {
     private static final long MILLI = Duration.ofMillis(1).toNanos();
 
     /** @param pause since the previous arrival, in milliseconds */
@@ -38,7 +40,7 @@ class LocalQuotaTest {
     @Test
     void no_client_exceeds_rate_and_burst_however_many_clients_there_are() {
         Property.forAll(RATES.with(ARRIVALS, Case::new), it -> {
-            LocalQuota quota = new LocalQuota(it.rate, 16, -5, 7);
+            RateLimiter quota = new RateLimiter(it.rate, 16, -5, 7);
             Map<Long, List<Long>> passed = new HashMap<>();
             long now = 0;
             for (Arrival arrival : it.arrivals) {
@@ -64,7 +66,7 @@ class LocalQuotaTest {
 
     @Test
     void a_retry_after_the_reported_delay_is_allowed() {
-        LocalQuota quota = new LocalQuota(Rate.parse("10/m").withBurst(2), 1_000, 0, 7);
+        RateLimiter quota = new RateLimiter(Rate.parse("10/m").withBurst(2), 1_000, 0, 7);
         assertThat(quota.take(1, 0)).isZero();
         assertThat(quota.take(1, 0)).isZero();
         long wait = quota.take(1, 0);
@@ -75,17 +77,17 @@ class LocalQuotaTest {
 
     @Test
     void a_refunded_request_can_be_used_again() {
-        LocalQuota quota = new LocalQuota(Rate.parse("1/h"), 1_000, 0, 7);
+        RateLimiter quota = new RateLimiter(Rate.parse("1/h"), 1_000, 0, 7);
         assertThat(quota.take(1, 0)).isZero();
-        quota.release(2, 0);
+        quota.release(2);
         assertThat(quota.take(1, 0)).isPositive();
-        quota.release(1, 0);
+        quota.release(1);
         assertThat(quota.take(1, 0)).isZero();
     }
 
     @Test
     void a_limited_client_stays_limited_when_many_others_arrive() {
-        LocalQuota quota = new LocalQuota(Rate.parse("10/h"), 1_000, 0, 7);
+        RateLimiter quota = new RateLimiter(Rate.parse("10/h"), 1_000, 0, 7);
         while (quota.take(-1, 0) == 0) {}
         for (long other = 0; other < 100_000; other++) {
             quota.take(other, 0);
@@ -95,7 +97,7 @@ class LocalQuotaTest {
 
     @Test
     void clients_do_not_affect_each_other_while_slots_are_free() {
-        LocalQuota quota = new LocalQuota(Rate.parse("1/h"), 10_000, 0, 7);
+        RateLimiter quota = new RateLimiter(Rate.parse("1/h"), 10_000, 0, 7);
         for (long client = 1; client <= 2_000; client++) {
             assertThat(quota.take(client, 0)).isZero();
         }
@@ -106,7 +108,7 @@ class LocalQuotaTest {
 
     @Test
     void all_loops_together_get_no_more_than_one() {
-        LocalQuota quota = new LocalQuota(Rate.parse("1000/h"), 1, 0, 7);
+        RateLimiter quota = new RateLimiter(Rate.parse("1000/h"), 1, 0, 7);
         AtomicInteger passed = new AtomicInteger();
         try (ExecutorService loops = Executors.newFixedThreadPool(4)) {
             for (int loop = 0; loop < 4; loop++) {

@@ -1,9 +1,8 @@
-package meridian.edge.quota;
+package meridian.base;
 
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.server.config.Kind;
 
 /**
  * A request rate with a burst.
@@ -11,7 +10,6 @@ import meridian.server.config.Kind;
  * @param burst how many requests may arrive at once after a pause
  */
 public record Rate(int count, Duration per, int burst) {
-    public static final Kind<Rate> KIND = Kind.of("a rate such as 100/s, 10/m or 5/h", "100/s", Rate::parse);
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\s*/\\s*([smh])");
 
@@ -20,6 +18,10 @@ public record Rate(int count, Duration per, int burst) {
             throw new IllegalArgumentException("a rate of " + count + " with a burst of " + burst
                     + " allows no requests: both must be at least 1");
         }
+    }
+
+    public static Rate perSecond(int count) {
+        return new Rate(count, Duration.ofSeconds(1), count);
     }
 
     /** Parses {@code 100/s}. The burst equals the count. */
@@ -44,7 +46,7 @@ public record Rate(int count, Duration per, int burst) {
         return new Rate(count, per, other);
     }
 
-    /** Between two requests, rounded up so that the rate is never exceeded. */
+    /** Returns the time between two requests, rounded up so that the rate is never exceeded. */
     long intervalNanos() {
         return Math.ceilDiv(per.toNanos(), count);
     }
