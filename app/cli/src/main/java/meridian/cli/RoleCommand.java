@@ -98,7 +98,7 @@ final class RoleCommand {
                     .getPermList();
         }
 
-        /** Empty if the server is an older node or etcd. */
+        /** Returns the permissions on resources other than keys. An etcd server has none. */
         private static List<ResourcePermission> others(ClusterConnection session, String name) {
             try {
                 return session.access()

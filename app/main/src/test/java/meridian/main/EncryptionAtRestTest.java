@@ -113,13 +113,6 @@ class EncryptionAtRestTest {
             assertThat(hasMarker(safe)).isFalse();
         }
 
-        // The first format has no encryption, and anyone who can write the storage can add one.
-        Path planted = safe.resolve("29990101T000000.000Z-n1");
-        disk.replace(planted.resolve("SHA256SUMS"), new byte[0]);
-        assertThat(new ClusterCommands(home, Components.ALL)
-                        .fails("backup restore " + safe + " --config " + settings(home)))
-                .contains("is not encrypted");
-        disk.delete(planted);
         restoreAndCheck(safe, home, "");
     }
 

@@ -85,8 +85,8 @@ class LoginTest {
         command("", "role", "grant", "clerk", "read", "orders", "--on", "topic");
         command("", "user", "grant", "anna", "clerk");
         command("", "access", "on");
-        command("", "topic", "create", "orders");
-        command("", "topic", "create", "secrets");
+        command("", "kafka", "topic", "create", "orders");
+        command("", "kafka", "topic", "create", "secrets");
 
         assertThat(topics(certified("anna"))).containsExactly("orders");
         assertThat(topics(certified("root"))).contains("orders", "secrets");

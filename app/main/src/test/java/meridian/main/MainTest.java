@@ -76,10 +76,7 @@ class MainTest {
     void every_command_that_does_something_gives_an_example() {
         for (CommandLine command : commands(terminal.commandLine(home))) {
             UsageMessageSpec usage = command.getCommandSpec().usageMessage();
-            // The commands of a hidden alias have the examples of the documented name.
-            boolean isAlias =
-                    command.getParent().getCommandSpec().usageMessage().hidden();
-            if (command.getSubcommands().isEmpty() && !usage.hidden() && !isAlias) {
+            if (command.getSubcommands().isEmpty() && !usage.hidden()) {
                 String name = command.getCommandSpec().qualifiedName();
                 assertThat(usage.footer()).as(name).contains("Examples:").anyMatch(line -> line.contains(name));
             }

@@ -111,7 +111,6 @@ class NodeConfigTest {
                   listen: 10.0.0.2:2379
                   tls: {certificate: d.pem, key: e.pem, authorities: f.pem}
                   allow-insecure: true
-                  event-loops: 3
                   request-bytes-max: 1MiB
                   answer-bytes-max: 2MiB
                   unfinished-bytes-max: 3MiB
@@ -210,11 +209,9 @@ class NodeConfigTest {
                 edge: {config: edge.yaml}
                 kafka:
                   startup: always
-                  enabled: true
                   public-group-names: true
                   rebalance-rate: 7MiB
                   tiered-storage: {url: "https://s3.example.org/old", region: eu, credentials: o, authorities: p.pem}
-                  process: own
                   memory: 3GiB
                   listen: 10.0.0.2:9092
                   tls: {certificate: g.pem, key: h.pem, authorities: i.pem}
@@ -222,7 +219,6 @@ class NodeConfigTest {
                   settings: {num.io.threads: 8}
                 cache:
                   startup: always
-                  enabled: false
                   listen: 10.0.0.2:6380
                   advertised-host: cache.example.org
                   tls: {certificate: j.pem, key: k.pem, authorities: l.pem}
@@ -241,7 +237,6 @@ class NodeConfigTest {
                   aof-rewrite-min-size: 5MiB
                 files:
                   startup: always
-                  enabled: false
                   listen: 10.0.0.2:9001
                   master-key: q.key
                   extra-keys: ["id:secret"]
@@ -317,7 +312,6 @@ class NodeConfigTest {
                   reconnect-pause-max: 20ms
                   ping-interval: 1s
                   silence-max: 5s
-                  event-loops: 2
                 links: {shaping-allowed: true}
                 spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB, verify-every: 7m, verify-rate: 3MiB}
                 tracing: {endpoint: "http://10.0.0.7:4318", sample-ratio: 0.5}
@@ -737,13 +731,13 @@ class NodeConfigTest {
     void zero_or_empty_values_are_rejected_where_invalid() {
         assertThat(problems("""
                         store: {requests: {bytes-max: 0, timeout: 0s}}
-                        client: {streams-max: 0, closing-patience: 0.1ms}
+                        client: {streams-max: 0, shutdown-timeout: 0.1ms}
                         """))
                 .containsExactly(
                         "line 1: store.requests.bytes-max: '0' is not an amount such as 512KiB or 64MiB, less than 2GiB",
                         "line 1: store.requests.timeout: '0s' is not a duration such as 500ms, 10s, 5m, 1h or 7d",
                         "line 2: client.streams-max: '0' is not a whole number from 1",
-                        "line 2: client.closing-patience: '0.1ms' is not a duration such as 500ms, 10s, 5m, 1h or 7d");
+                        "line 2: client.shutdown-timeout: '0.1ms' is not a duration such as 500ms, 10s, 5m, 1h or 7d");
     }
 
     @Test
@@ -752,28 +746,6 @@ class NodeConfigTest {
                 .singleElement()
                 .asString()
                 .contains("line 2", "node");
-    }
-
-    @Test
-    void renamed_keys_are_accepted_under_their_released_names() {
-        assertThat(componentConfigs("{time: {patience: 300ms}, client: {leader-patience: 4s, closing-patience: 6s}}"))
-                .isEqualTo(componentConfigs(
-                        "{time: {timeout: 300ms}, client: {no-leader-timeout: 4s, shutdown-timeout: 6s}}"))
-                .isNotEqualTo(componentConfigs(""));
-    }
-
-    private static List<Object> componentConfigs(String yaml) {
-        return NodeConfig.read(yaml, FOLDER, Components.ALL).components().stream()
-                .<Object>map(each -> each.config())
-                .toList();
-    }
-
-    @Test
-    void a_key_cannot_be_set_under_both_of_its_names() {
-        assertThat(problems("time: {patience: 1s, timeout: 2s}"))
-                .singleElement()
-                .asString()
-                .contains("time.patience: is the former name of time.timeout, which is also set");
     }
 
     @Test

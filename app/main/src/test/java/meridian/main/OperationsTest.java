@@ -100,7 +100,7 @@ class OperationsTest {
             commands.until("doctor", "There is no backup");
             commands.until("upgrade check", "Go ahead");
 
-            // As an older node does.
+            // The node fails to make the report.
             cluster.node(0).operations().handle(ImpactReport.CALL.operation(), _ -> {
                 throw new Refusal("no such operation");
             });

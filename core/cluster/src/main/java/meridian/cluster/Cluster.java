@@ -21,7 +21,6 @@ import meridian.net.Service;
 import meridian.net.Transport;
 import meridian.raft.Member;
 import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +71,7 @@ public final class Cluster implements AutoCloseable {
         this.self = self;
         this.links = links;
         this.group = group;
-        this.state = new SystemState(group, STATE, List.of());
+        this.state = new SystemState(group, STATE);
         this.ports = ports;
         this.detector = new FailureDetector(self.node(), deadAfter, ports.ticker());
         this.view = rpc(VIEW, _ -> detector.view(links.links()));
@@ -80,6 +79,7 @@ public final class Cluster implements AutoCloseable {
         rows = state.texts("");
         Job poll = jobs.every("poll", POLL_INTERVAL, this::poll);
         Job publish = jobs.every("publish", Duration.ofSeconds(1), this::publish);
+        // A new cluster sets its level as soon as it has a leader.
         group.onFeatureLevelChange(publish::trigger);
         unwatch = state.watch("", () -> {
             rows = state.texts("");
@@ -231,9 +231,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Announces this node's site, and clears the drains of removed members, whose names may be reused. */
     private void publish() {
-        // Release 1.0.0-rc1 would show these keys to clients.
-        if (group.featureLevel() < FeatureLevel.SPACES
-                || group.store().group().leader().isEmpty()) {
+        if (group.store().group().leader().isEmpty()) {
             return;
         }
         if (!site(self.node()).equals(self)) {

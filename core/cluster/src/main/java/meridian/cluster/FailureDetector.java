@@ -5,7 +5,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -53,12 +52,7 @@ public final class FailureDetector {
      * @param roundTripMicros of those that it considers alive
      * @param suspectedMillis for how long it has suspected each
      */
-    public record View(Set<String> overdue, Map<String, Long> roundTripMicros, Map<String, Long> suspectedMillis) {
-        public View {
-            // Older versions do not send it.
-            suspectedMillis = Objects.requireNonNullElse(suspectedMillis, Map.of());
-        }
-    }
+    public record View(Set<String> overdue, Map<String, Long> roundTripMicros, Map<String, Long> suspectedMillis) {}
 
     private record Received(View view, long requested) {}
 

@@ -8,8 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import meridian.access.AccessConfig;
 import meridian.access.Caller;
 import meridian.base.Bytes;
@@ -28,7 +26,6 @@ import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 import meridian.store.rocks.StorageConfig;
-import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.SimulatedGroup;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +46,6 @@ class SystemStateTest {
         StoreMachine machine =
                 StoreMachine.open(folder, new StorageConfig(8 << 20, 8 << 20, 1 << 20, 1), Machine.disk());
         closers.push(machine::close);
-        // A secondary store leaves the feature level to the test.
         ReplicatedStore store = ReplicatedStore.openSecondary(
                 machine,
                 SimulatedGroup.immediate(machine, Machine.clock()),
@@ -78,7 +74,7 @@ class SystemStateTest {
     @Test
     void clients_neither_read_nor_delete_nor_watch_it() {
         GroupControl group = open();
-        SystemState state = new SystemState(group, "test", List.of());
+        SystemState state = new SystemState(group, "test");
         Store client = group.store().as(Caller.ANONYMOUS);
         try (Watcher watcher = client.watch(new WatchQuery(KeyRange.ALL, 1, true, true, false), _ -> {})) {
             put(state, "secret", "1");
@@ -117,43 +113,9 @@ class SystemStateTest {
     }
 
     @Test
-    void keys_stay_where_older_nodes_expect_them_until_the_upgrade_is_finished() {
-        GroupControl group = open();
-        SystemState state = new SystemState(group, "test", List.of("rows/"));
-        Store client = group.store().as(Caller.ANONYMOUS);
-        put(state, "rows/a", "1");
-        assertThat(state.migrate()).isFalse();
-        assertThat(keys(state, client)).containsExactly("meridian/test/rows/a");
-
-        state.await(group.adoptFeatureLevel(FeatureLevel.SYSTEM_STATE));
-        assertThat(state.migrate()).isTrue();
-        assertThat(keys(state, client)).isEmpty();
-        assertThat(state.texts("rows/")).isEqualTo(Map.of("a", "1"));
-    }
-
-    @Test
-    void no_write_of_another_node_is_lost_during_the_migration() {
-        GroupControl group = open();
-        SystemState other = new SystemState(group, "test", List.of("rows/"));
-        IntStream.range(0, 500).forEach(i -> put(other, "rows/" + i, "0"));
-        other.await(group.adoptFeatureLevel(FeatureLevel.SYSTEM_STATE));
-
-        CompletableFuture<Boolean> migration =
-                CompletableFuture.supplyAsync(new SystemState(group, "test", List.of("rows/"))::migrate);
-        for (int i = 0; i < 500; i++) {
-            Bytes key = Bytes.utf8("rows/" + i);
-            other.update(txn -> txn.put(key, txn.get(key).orElseThrow().value().concat(Bytes.utf8("1"))));
-        }
-        assertThat(migration.join()).isTrue();
-        assertThat(other.texts("rows/"))
-                .hasSize(500)
-                .allSatisfy((_, value) -> assertThat(value).isEqualTo("01"));
-    }
-
-    @Test
     void a_failed_read_throws() {
         GroupControl group = open();
-        SystemState state = new SystemState(group, "test", List.of());
+        SystemState state = new SystemState(group, "test");
         closers.pop().run();
         assertThatThrownBy(() -> state.texts("")).isInstanceOf(SystemState.Unavailable.class);
     }

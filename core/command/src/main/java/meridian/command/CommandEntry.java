@@ -20,18 +20,6 @@ public record CommandEntry(String name, Supplier<Object> command, Supplier<List<
         return new CommandEntry(name, () -> Group.of(name, description), below);
     }
 
-    /** The same command at a place where an earlier release had it. It works, but help does not list it. */
-    public CommandEntry hidden() {
-        return new CommandEntry(
-                name,
-                () -> {
-                    CommandLine line = build();
-                    line.getCommandSpec().usageMessage().hidden(true);
-                    return line;
-                },
-                below);
-    }
-
     /** Builds the command without its subcommands. */
     public CommandLine build() {
         Object built = command.get();

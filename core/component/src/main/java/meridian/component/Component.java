@@ -91,9 +91,4 @@ public interface Component<C> {
     default List<String> stateNotRestored() {
         return List.of();
     }
-
-    /** Prefixes of its state that versions before feature level 4 kept below {@code meridian/NAME/}. */
-    default List<String> legacyState() {
-        return List.of();
-    }
 }

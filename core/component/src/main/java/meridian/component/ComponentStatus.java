@@ -104,14 +104,6 @@ public record ComponentStatus(State state, String summary, List<Problem> problem
         return Stream.of(State.values())
                 .filter(each -> each.label().equals(json.path("state").asText()))
                 .findFirst()
-                .orElseGet(() -> stateOfFirstRelease(json));
-    }
-
-    /** Release 1.0.0-rc1 reports no state. */
-    private static State stateOfFirstRelease(JsonNode json) {
-        if (json.at("/details/state").asText().equals("starts")) {
-            return State.STARTING;
-        }
-        return json.path("healthy").asBoolean() ? State.READY : State.DEGRADED;
+                .orElse(State.DEGRADED);
     }
 }

@@ -13,12 +13,12 @@ public record ImpactReport(List<Group> groups) {
     /** The resources on which the failure of a region has the same impact. */
     public record Group(String region, Impact impact, List<String> resources) {}
 
-    /** Does not fail: an older node lacks the operation. */
+    /** Reports the impact as unknown if the request fails. */
     public static ImpactReport fetch(ClusterConnection cluster, List<String> regions) {
         try {
             return regions.size() < 2 ? new ImpactReport(List.of()) : CALL.send(cluster, true);
         } catch (RuntimeException _) {
-            return unknown(regions, "the node sent no report: it may be busy, or run another version");
+            return unknown(regions, "the node sent no report: it may be busy");
         }
     }
 

@@ -49,7 +49,6 @@ public final class NodeContext {
     private final Map<Class<?>, Object> offers;
     private final String component;
     private final Jobs jobs;
-    private final List<String> legacyState;
     private @Nullable SystemState state;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
@@ -78,12 +77,11 @@ public final class NodeContext {
                 Runtime.getRuntime().maxMemory() / OPERATIONS_HEAP_SHARE);
         this.offers = new ConcurrentHashMap<>();
         this.component = "node";
-        this.legacyState = List.of();
         this.jobs = new Jobs(component, scheduler, () -> store().group());
         offers.put(JobScheduler.class, scheduler);
     }
 
-    private NodeContext(NodeContext node, String component, List<String> legacyState) {
+    private NodeContext(NodeContext node, String component) {
         this.cluster = node.cluster;
         this.folder = node.folder;
         this.ports = node.ports;
@@ -94,13 +92,12 @@ public final class NodeContext {
         this.operations = node.operations;
         this.offers = node.offers;
         this.component = component;
-        this.legacyState = legacyState;
         this.jobs = new Jobs(component, node.use(JobScheduler.class), () -> store().group());
     }
 
     /** The context of one component of this node. */
-    public NodeContext of(String name, List<String> legacyNames) {
-        return new NodeContext(this, name, legacyNames);
+    public NodeContext of(String name) {
+        return new NodeContext(this, name);
     }
 
     /** The members, and calls to them. */
@@ -115,7 +112,7 @@ public final class NodeContext {
     /** The component's own keys. */
     public synchronized SystemState state() {
         if (state == null) {
-            state = new SystemState(use(GroupControl.class), component, legacyState);
+            state = new SystemState(use(GroupControl.class), component);
         }
         return state;
     }

@@ -20,7 +20,6 @@ import meridian.server.AdminResponse;
 import meridian.server.Refusal;
 import meridian.server.config.Kind;
 import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 
 /**
  * Serves a component's {@link ApiCall}s to authenticated users, for commands and for the console. A request is parsed only for a user who
@@ -59,13 +58,10 @@ public final class UserApi {
 
     /** The handler sees all acknowledged changes of the system state. */
     public <Q, R> void read(ApiCall<Q, R> call, Handler<Q, R> handler) {
-        serve(call, handler, () -> {
-            HttpException.unless(node.use(GroupControl.class).catchUp());
-            if (node.use(GroupControl.class).featureLevel() < FeatureLevel.SYSTEM_STATE) {
-                throw new Refusal(
-                        "Not all nodes support this yet: upgrade all of them, then run meridian upgrade finish.");
-            }
-        });
+        serve(
+                call,
+                handler,
+                () -> HttpException.unless(node.use(GroupControl.class).catchUp()));
     }
 
     /** For a handler that needs no leader. */

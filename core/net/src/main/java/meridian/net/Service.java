@@ -2,10 +2,10 @@ package meridian.net;
 
 /** A kind of request. The number goes over the wire: it must be unique in a cluster and never change its meaning. */
 public record Service(int number, String name, Lane lane) {
-    /** Above the numbers of Raft, of its groups, and of release 1.0.0-rc1. */
+    /** The numbers below this one belong to Raft and its groups. */
     private static final int FIRST_NAMED = 1 << 29;
 
-    /** A service whose number follows from its name. Only Raft and the services of release 1.0.0-rc1 have numbers of their own. */
+    /** A service whose number follows from its name. Only Raft has numbers of its own. */
     public static Service named(String name, Lane lane) {
         return new Service(FIRST_NAMED + Math.floorMod(name.hashCode(), FIRST_NAMED), name, lane);
     }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import meridian.component.Component;
 import meridian.component.NodeReport;
 import meridian.server.config.Description;
@@ -96,18 +95,11 @@ public final class ConfigGuide {
             } else {
                 settings.add(new NodeReport.Setting(
                         key,
-                        written.get(key)
-                                .or(() -> formerKey(path, group, entry.getKey()).flatMap(written::get))
-                                .map(found -> new NodeReport.Given(found.text(), found.line())),
+                        written.get(key).map(found -> new NodeReport.Given(found.text(), found.line())),
                         content.path("default").asText(),
                         content.path("description").asText()));
             }
         });
-    }
-
-    private static Optional<String> formerKey(String path, JsonNode group, String name) {
-        return Optional.ofNullable(group.path(Description.FORMER_NAMES).get(name))
-                .map(former -> path + "." + former.asText());
     }
 
     private static void describe(String path, JsonNode group, StringBuilder page) {
@@ -130,9 +122,6 @@ public final class ConfigGuide {
                     .append(expected(content))
                     .append(". Default: ")
                     .append(fallback(content))
-                    .append(formerKey(path, group, entry.getKey())
-                            .map(former -> ". Alias: `" + former + "`")
-                            .orElse(""))
                     .append(".\n");
         });
     }

@@ -78,7 +78,6 @@ record ConfigSections(List<Component<?>> components, String text) {
     }
 
     private static LinkLimits readNet(Fields fields) {
-        fields.retired("event-loops");
         return LinkLimits.read(fields);
     }
 

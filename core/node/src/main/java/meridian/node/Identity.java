@@ -22,9 +22,6 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
     /** Version of the data folder layout. */
     private static final int FORMAT = 1;
 
-    /** Keeps versions without encryption from opening an encrypted folder. */
-    private static final int FORMAT_ENCRYPTED = 2;
-
     private static final ObjectMapper JSON = new ObjectMapper();
 
     static Optional<Identity> read(Disk disk, Path file) {
@@ -39,7 +36,7 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
         try {
             return JSON.writerWithDefaultPrettyPrinter()
                             .writeValueAsString(JSON.createObjectNode()
-                                    .put("format", dataKeyId.isEmpty() ? FORMAT : FORMAT_ENCRYPTED)
+                                    .put("format", FORMAT)
                                     .put("dataKeyId", dataKeyId)
                                     .put("cluster", cluster)
                                     .put("node", node.name())
@@ -54,9 +51,9 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
         try {
             JsonNode json = JSON.readTree(content);
             int format = json.path("format").asInt();
-            if (format > FORMAT_ENCRYPTED) {
+            if (format > FORMAT) {
                 throw new Refusal(file + " is of format " + format + ", this version of Meridian supports up to "
-                        + FORMAT_ENCRYPTED + ": start the node with the newer version that created it.");
+                        + FORMAT + ": start the node with the newer version that created it.");
             }
             return new Identity(
                     json.required("cluster").asText(),

@@ -17,8 +17,6 @@ import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
 import meridian.component.RunningComponent;
 import meridian.server.Refusal;
-import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 
 /** The part of {@code meridian member remove} that makes all components hand a member's replicas over. */
 public final class MemberDrain {
@@ -32,16 +30,14 @@ public final class MemberDrain {
     private static final String NOT_DRAINING = "notifying the nodes";
 
     private final Cluster cluster;
-    private final GroupControl group;
     private final Map<String, RunningComponent> components;
     private final Rpc<String, Progress> progress;
 
     /** @param refusal empty unless the member cannot be removed */
     record Progress(List<String> pending, String refusal) {}
 
-    MemberDrain(Cluster cluster, GroupControl group, Map<String, RunningComponent> components) {
+    MemberDrain(Cluster cluster, Map<String, RunningComponent> components) {
         this.cluster = cluster;
-        this.group = group;
         this.components = components;
         this.progress = cluster.rpc(PROGRESS, name -> progressHere(new NodeId(name)));
     }
@@ -54,9 +50,6 @@ public final class MemberDrain {
     }
 
     private Set<String> pending(NodeId member) throws InterruptedException, ExecutionException {
-        if (group.featureLevel() < FeatureLevel.SYSTEM_STATE) {
-            throw new Refusal("Draining a member needs a finished upgrade: run meridian upgrade finish, or use --now.");
-        }
         if (cluster.nodes(each -> !each.draining() && !each.node().equals(member))
                 .isEmpty()) {
             throw new Refusal("No other member can take over from " + member + ".");

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -28,9 +27,7 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
-import meridian.cluster.Job;
 import meridian.cluster.JobScheduler;
-import meridian.cluster.Jobs;
 import meridian.cluster.Site;
 import meridian.component.BackupSources;
 import meridian.component.Component;
@@ -227,7 +224,7 @@ public final class Node implements AutoCloseable {
         add(ImpactReport.COMPONENT, new ImpactSurvey(context, running, this::statuses));
         context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));
 
-        context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, store.control(), running)::poll);
+        context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, running)::poll);
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());
         NodeMetrics.bindComponents(metrics, this::statuses);
@@ -290,28 +287,18 @@ public final class Node implements AutoCloseable {
 
     private void start(ConfiguredComponent<?> configured) throws InterruptedException {
         Component<?> component = configured.component();
-        NodeContext own = context().of(component.name(), component.legacyState());
+        NodeContext own = context().of(component.name());
         contexts.put(component.name(), own);
         try {
             add(component.name(), configured.start(own));
         } finally {
             keep(own.jobs());
         }
-        if (!component.legacyState().isEmpty()) {
-            Job migration = own.jobs()
-                    .onLeader(
-                            "migrate-state",
-                            Jobs.UNTIL_TRIGGERED,
-                            _ -> own.state().migrate());
-            own.use(GroupControl.class).onFeatureLevelChange(migration::trigger);
-            // The level may have changed since the first run.
-            migration.trigger();
-        }
     }
 
     /** The context that a component was given. */
     public NodeContext contextOf(String component) {
-        return contexts.computeIfAbsent(component, name -> context().of(name, List.of()));
+        return contexts.computeIfAbsent(component, name -> context().of(name));
     }
 
     private Map<String, ComponentStatus> statuses() {

@@ -128,8 +128,7 @@ final class ClusterBootstrap {
                 .call(node, RaftServices.INTRODUCE, new byte[0], config.requestTimeout())
                 .thenApply(reply -> {
                     ByteReader in = new ByteReader(reply);
-                    // Versions without feature levels do not send one.
-                    return new Introduction(Member.read(in), Codec.members(in), in.hasMore() ? (int) in.varint() : 1);
+                    return new Introduction(Member.read(in), Codec.members(in), in.number());
                 });
     }
 

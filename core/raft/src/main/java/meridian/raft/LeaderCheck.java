@@ -64,9 +64,8 @@ final class LeaderCheck {
     /** The other half, on a voter: whether this is still the latest term that it knows. */
     private byte respond(ByteReader request) {
         long term = request.varint();
-        // Older versions neither send nor read the fields after the term.
-        boolean wantsLease = request.hasMore() && request.bool();
-        if (request.hasMore() && !request.text().equals(division.getId().toString())) {
+        boolean wantsLease = request.bool();
+        if (!request.text().equals(division.getId().toString())) {
             // It is for another incarnation of this node, which may have voted in a later term.
             return REFUSED;
         }

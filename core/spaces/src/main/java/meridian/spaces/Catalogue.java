@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -235,27 +234,7 @@ record Catalogue(
         out.list(
                 deletions,
                 each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));
-        // Older versions drop this when they write, and it is then decided again.
-        out.list(
-                spaces.stream()
-                        .map(Space::number)
-                        .filter(number -> !votersOf(number).isEmpty())
-                        .sorted()
-                        .toList(),
-                number -> out.varint(number).list(List.copyOf(votersOf(number)), node -> out.text(node.name())));
-        boolean readLeases = spaces.stream().anyMatch(Space::hasReadLeases);
-        // From feature level 5 on.
-        if (!assigned().isEmpty() || readLeases) {
-            spaces.stream()
-                    .map(Space::replication)
-                    .forEach(each ->
-                            out.varint(each.copies()).bool(each.sharded()).bool(each.full()));
-            out.list(assigned(), group -> group.write(out));
-        }
-        // From feature level 7 on.
-        if (readLeases) {
-            spaces.forEach(space -> out.bool(space.hasReadLeases()));
-        }
+        out.list(groups.values(), group -> group.write(out));
         return Bytes.wrap(out.toArray());
     }
 
@@ -270,30 +249,11 @@ record Catalogue(
         String home = in.text();
         int lastNumber = in.number();
         List<Site> sites = in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text()));
-        List<Space> spaces = new ArrayList<>(in.list(() -> Space.read(in)));
-        List<Deletion> deletions = in.hasMore() ? in.list(() -> deletion(in)) : List.of();
-        Map<Integer, Set<NodeId>> voters = readVoters(in);
+        List<Space> spaces = in.list(() -> Space.read(in));
+        List<Deletion> deletions = in.list(() -> deletion(in));
         SortedMap<Integer, Group> groups = new TreeMap<>();
-        if (in.hasMore()) {
-            spaces.replaceAll(space -> space.with(new Replication(in.number(), in.bool(), in.bool(), false)));
-            in.list(() -> Group.read(in)).forEach(group -> groups.put(group.number(), group));
-        }
-        if (in.hasMore()) {
-            spaces.replaceAll(space -> space.withReadLeases(in.bool()));
-        }
-        spaces.stream()
-                .filter(Space::isEverywhere)
-                .forEach(space ->
-                        groups.put(space.number(), onlyGroup(space, voters.getOrDefault(space.number(), Set.of()))));
+        in.list(() -> Group.read(in)).forEach(group -> groups.put(group.number(), group));
         return new Catalogue(home, lastNumber, sites, spaces, deletions, groups);
-    }
-
-    private static Map<Integer, Set<NodeId>> readVoters(ByteReader in) {
-        Map<Integer, Set<NodeId>> voters = new TreeMap<>();
-        for (int left = in.hasMore() ? in.count() : 0; left > 0; left--) {
-            voters.put(in.number(), new TreeSet<>(in.list(() -> new NodeId(in.text()))));
-        }
-        return voters;
     }
 
     private static Deletion deletion(ByteReader in) {

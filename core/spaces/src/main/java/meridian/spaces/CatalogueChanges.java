@@ -23,7 +23,6 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Member;
 import meridian.store.Reply;
 import meridian.store.SystemKeys;
-import meridian.store.state.FeatureLevel;
 
 /** Validates requests against the latest catalogue, and writes the next one by compare-and-set. */
 record CatalogueChanges(SystemGroup first, SpacesConfig config) {
@@ -150,9 +149,6 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
             return Replication.EVERYWHERE;
         }
         require(!request.getKind().equals("paxos"), "a Paxos space has neither shards nor a number of copies");
-        require(
-                first.control().featureLevel() >= FeatureLevel.SHARDS,
-                "not all members support shards and copies yet: upgrade all of them, then run meridian upgrade finish");
         List<Integer> allowed = survival == Survival.NONE ? List.of(1) : List.of(3, 5);
         int copies = request.getCopies() == 0 ? allowed.getFirst() : request.getCopies();
         require(allowed.contains(copies), "a space has 3 or 5 copies, or 1 if it survives none");
@@ -407,9 +403,6 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private Space withReadLeases(Space space, boolean enabled) {
         if (enabled) {
             require(space.paxos().isEmpty(), "a Paxos space has no leader, and so no read leases");
-            require(
-                    first.control().featureLevel() >= FeatureLevel.READ_LEASES,
-                    "not all members support read leases yet: upgrade all of them, then run meridian upgrade finish");
         }
         return space.withReadLeases(enabled);
     }

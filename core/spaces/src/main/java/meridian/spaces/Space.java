@@ -90,6 +90,10 @@ record Space(
                 .varint(accessRevision)
                 .list(founders, each -> each.write(out));
         out.list(paxos.stream().toList(), each -> PaxosCodec.write(out, each));
+        out.varint(replication.copies())
+                .bool(replication.sharded())
+                .bool(replication.full())
+                .bool(replication.readLeases());
     }
 
     static Space read(ByteReader in) {
@@ -103,6 +107,6 @@ record Space(
                 in.varint(),
                 in.list(() -> Member.read(in)),
                 in.list(() -> PaxosCodec.configuration(in)).stream().findFirst(),
-                Replication.EVERYWHERE);
+                new Replication(in.number(), in.bool(), in.bool(), in.bool()));
     }
 }

@@ -23,7 +23,6 @@ import meridian.raft.SnapshotFetch;
 import meridian.server.Refusal;
 import meridian.store.shard.GroupAdmin;
 import meridian.store.shard.Layout;
-import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,11 +51,10 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
         Map<Space, BackupSource.Item> together = new LinkedHashMap<>();
         for (Space space : all.ofClients()) {
             backup = backup.with(space);
-            // Until an upgrade is finished no transaction spans groups, and older nodes cannot raise a revision.
-            if (space.paxos().isEmpty() && first.control().featureLevel() >= FeatureLevel.SHARDS) {
+            if (space.paxos().isEmpty()) {
                 together.put(space, items.begin(space.name()));
             } else {
-                writeAlone(space, items.begin(space.name()));
+                writePaxos(space, items.begin(space.name()));
             }
         }
         BackupSource.Item system = items.begin(Spaces.DEFAULT);
@@ -95,12 +93,12 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
                 .toByteArray();
     }
 
-    private void writeAlone(Space space, BackupSource.Item item) {
+    private void writePaxos(Space space, BackupSource.Item item) {
         OpenSpace open = host.space(space.number())
                 .orElseThrow(() -> new Refusal("space " + space.name() + " is not open on this node"));
         item.write(entry(space));
         SpaceBackup.write(SpaceBackup.name(space, space.number()), item, open::export);
-        item.finish(space.paxos().isPresent() ? "Paxos, key by key" : "");
+        item.finish("Paxos, key by key");
     }
 
     private void writeCopies(Space space, Copies copies, BackupSource.Item item) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class Housekeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeper.class);
     private static final Duration TICK = Duration.ofSeconds(1);
-    /** A new cluster has no spaces until it has its feature level, so that is polled more often at first. */
+    /** A new cluster refuses some commands until it has its feature level, so that is polled more often at first. */
     private static final Duration EARLY_TICK = Duration.ofMillis(50);
 
     private static final int EARLY_POLLS = 20;

@@ -45,11 +45,6 @@ public final class BackupComponent implements Component<BackupConfig> {
     }
 
     @Override
-    public List<String> legacyState() {
-        return List.of(BackupState.LINEAGE);
-    }
-
-    @Override
     public List<String> stateNotRestored() {
         return List.of(BackupState.TASKS);
     }

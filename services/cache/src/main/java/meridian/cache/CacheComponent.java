@@ -10,7 +10,6 @@ import meridian.base.NodeId;
 import meridian.cache.cli.CacheCommands;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.command.RequiredPermission;
-import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.Persistence;
 import meridian.cache.persistence.CacheVerifier;
 import meridian.cache.persistence.PersistentCache;
@@ -65,11 +64,6 @@ public final class CacheComponent implements Component<CacheConfig> {
     @Override
     public List<String> resourceKinds() {
         return RequiredPermission.KINDS;
-    }
-
-    @Override
-    public List<String> legacyState() {
-        return List.of(DurableKeys.VALUES, DurableKeys.EXPIRY_INDEX, ReplicatedLibraries.NAME);
     }
 
     @Override

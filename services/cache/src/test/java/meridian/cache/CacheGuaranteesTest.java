@@ -99,7 +99,7 @@ class CacheGuaranteesTest {
     }
 
     private static String stored(CacheNodes nodes) {
-        return new SystemState(nodes.cluster().node(0).use(GroupControl.class), "cache", List.of())
+        return new SystemState(nodes.cluster().node(0).use(GroupControl.class), "cache")
                 .texts("")
                 .keySet()
                 .toString();

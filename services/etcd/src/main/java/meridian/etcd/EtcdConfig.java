@@ -22,7 +22,6 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                 "127.0.0.1:2379",
                 "Where etcd clients connect. Beyond loopback it requires `client.tls`, and of clients a certificate"
                         + " or a login.");
-        fields.retired("event-loops");
         Optional<TlsFiles> tls = fields.optionalGroup(
                 "tls", EtcdConfig::readTls, "TLS for this port, and for `metrics.listen` beyond loopback.");
         return new EtcdConfig(

@@ -31,7 +31,7 @@ public record EtcdTimes(
                         "500ms",
                         "How often the node checks for a leader, for streams that require one."),
                 fields.value(
-                        fields.renamed("leader-patience", "no-leader-timeout"),
+                        "no-leader-timeout",
                         Kinds.PERIOD,
                         "3s",
                         "How long there may be no leader before those streams are closed."),
@@ -40,10 +40,6 @@ public record EtcdTimes(
                         Kinds.PERIOD,
                         "1m",
                         "Idle timeout for a client that downloads a snapshot."),
-                fields.value(
-                        fields.renamed("closing-patience", "shutdown-timeout"),
-                        Kinds.PERIOD,
-                        "2s",
-                        "Grace period for calls when the node stops."));
+                fields.value("shutdown-timeout", Kinds.PERIOD, "2s", "Grace period for calls when the node stops."));
     }
 }

@@ -4,31 +4,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Replicator;
 import meridian.s3.S3Error;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
-import meridian.store.state.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
-/** The metadata space, created on the first client request. It is sharded, unless the cluster did not support that yet. */
+/** The sharded space that holds the metadata. It is created on the first client request. */
 final class MetadataSpace implements Spaces.Listener {
     static final String NAME = Spaces.INTERNAL + "files";
-    private static final long QUOTA_BYTES = 256L << 30;
     private static final int POLL_MILLIS = 50;
     private static final int OPENING_MILLIS_MAX = 15_000;
 
     private final Spaces spaces;
-    private final IntSupplier featureLevel;
     private final CompletableFuture<Store> first = new CompletableFuture<>();
     private volatile Optional<Store> store = Optional.empty();
     private volatile @Nullable Store lastOpened;
     private volatile Runnable reopened = () -> {};
 
-    MetadataSpace(Spaces spaces, IntSupplier featureLevel) {
-        this.featureLevel = featureLevel;
+    MetadataSpace(Spaces spaces) {
         this.spaces = spaces;
     }
 
@@ -68,13 +63,11 @@ final class MetadataSpace implements Spaces.Listener {
         for (int left = OPENING_MILLIS_MAX;
                 left > 0 && !first.isDone() && !Thread.currentThread().isInterrupted();
                 left -= POLL_MILLIS) {
-            int level = featureLevel.getAsInt();
-            if (!exists() && creation.isDone() && level >= FeatureLevel.SPACES) {
+            if (!exists() && creation.isDone()) {
                 creation = spaces.create(CreateSpaceRequest.newBuilder()
                         .setName(NAME)
                         .setSurvive("node")
-                        .setSharded(level >= FeatureLevel.SHARDS)
-                        .setQuotaBytes(level >= FeatureLevel.SHARDS ? 0 : QUOTA_BYTES)
+                        .setSharded(true)
                         .build());
             }
             first.thenApply(_ -> true)

@@ -46,7 +46,6 @@ import meridian.server.Tasks;
 import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 import org.jspecify.annotations.Nullable;
 
 /** Wires up the object storage on one node. */
@@ -85,7 +84,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 .orElse("");
         first = node.use(GroupControl.class);
         Spaces spaces = node.use(Spaces.class);
-        metadata = new MetadataSpace(spaces, first::featureLevel);
+        metadata = new MetadataSpace(spaces);
         volumes = new Volumes(
                 node.folder().resolve("files"),
                 node.ports().disk(),
@@ -204,11 +203,6 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         if (lookUps.tryAcquire()) {
             first.catchUp().whenComplete((_, _) -> lookUps.release()).join();
         }
-    }
-
-    @Override
-    public boolean protectsObjects() {
-        return node.use(GroupControl.class).featureLevel() >= FeatureLevel.OBJECT_LOCK;
     }
 
     @Override

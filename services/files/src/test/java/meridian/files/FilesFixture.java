@@ -282,11 +282,6 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
     }
 
     @Override
-    public boolean protectsObjects() {
-        return true;
-    }
-
-    @Override
     public boolean isUsed() {
         return true;
     }

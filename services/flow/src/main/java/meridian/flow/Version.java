@@ -2,7 +2,6 @@ package meridian.flow;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import meridian.access.Caller;
 import meridian.component.UserApi;
@@ -28,10 +27,6 @@ record Version(
         List<String> jarDigests,
         Set<String> captured,
         Map<String, String> models) {
-    Version {
-        // Rows that were written before there were models lack the field.
-        models = Objects.requireNonNullElse(models, Map.of());
-    }
 
     Caller caller() {
         return UserApi.callerOf(owner);

@@ -32,6 +32,7 @@ final class BrokerSettings {
     /** The number of client ports; the inter-broker ports follow them. */
     private static final int INTERNAL = 2;
 
+    private static final String NODE_MECHANISM = "SCRAM-SHA-256";
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
@@ -65,17 +66,6 @@ final class BrokerSettings {
             "max.connections", "2000",
             "auto.create.topics.enable", "false");
 
-    /**
-     * How brokers authenticate each other.
-     *
-     * @param scram whether all brokers accept SCRAM
-     */
-    record Security(TransportSecurity transport, boolean scram) {
-        private String mechanism() {
-            return scram ? "SCRAM-SHA-256" : "PLAIN";
-        }
-    }
-
     private BrokerSettings() {}
 
     /**
@@ -88,7 +78,7 @@ final class BrokerSettings {
             String node,
             String host,
             String rack,
-            Security security,
+            TransportSecurity transport,
             Path folder) {
         BrokerMap.Entry self = brokers.of(node);
         Map<String, String> settings = new TreeMap<>(SMALL);
@@ -121,7 +111,7 @@ final class BrokerSettings {
             settings.put(metadata + "topic.min.isr", synchronous);
             // After this time Kafka would exit the process.
             settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
-            client(self.id(), forBrokers(config, host, security.transport).toString(), security)
+            client(self.id(), forBrokers(config, host, transport).toString(), transport)
                     .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
         });
         settings.putAll(config.settings());
@@ -134,8 +124,8 @@ final class BrokerSettings {
         settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
         // The other brokers may start much later.
         settings.put("initial.broker.registration.timeout.ms", Integer.toString(Integer.MAX_VALUE));
-        listen(settings, config, host, security.transport, self.controller());
-        protect(settings, config, security);
+        listen(settings, config, host, transport, self.controller());
+        protect(settings, config, transport);
         return settings;
     }
 
@@ -179,10 +169,11 @@ final class BrokerSettings {
         settings.put("controller.listener.names", CONTROLLERS);
     }
 
-    private static void protect(Map<String, String> settings, KafkaComponentConfig config, Security security) {
+    private static void protect(
+            Map<String, String> settings, KafkaComponentConfig config, TransportSecurity transport) {
         boolean tls = config.port().tls().isPresent();
         String nodes =
-                switch (security.transport) {
+                switch (transport) {
                     case TransportSecurity.Tls _ -> "SSL";
                     case TransportSecurity.SharedSecret _ -> "SASL_PLAINTEXT";
                     case TransportSecurity.PlainText _ -> "PLAINTEXT";
@@ -200,42 +191,40 @@ final class BrokerSettings {
         settings.put(of(LOGINS, "ssl.engine.factory.class"), ReloadedTls.OfLogins.class.getName());
         for (String listener : new String[] {BROKERS, CONTROLLERS}) {
             settings.put(of(listener, "ssl.engine.factory.class"), ReloadedTls.OfNodes.class.getName());
-            if (security.transport instanceof TransportSecurity.SharedSecret(Bytes secret)) {
-                settings.put(of(listener, "sasl.enabled.mechanisms"), "PLAIN,SCRAM-SHA-256");
-                settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret, true));
+            if (transport instanceof TransportSecurity.SharedSecret(Bytes secret)) {
+                settings.put(of(listener, "sasl.enabled.mechanisms"), NODE_MECHANISM);
+                settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret));
                 settings.put(
                         of(listener, "scram-sha-256.sasl.server.callback.handler.class"),
                         NodeCredential.class.getName());
-                settings.put(of(listener, "plain.sasl.jaas.config"), nodeLogin(secret, false));
             }
         }
-        settings.put("sasl.mechanism.inter.broker.protocol", security.mechanism());
-        settings.put("sasl.mechanism.controller.protocol", security.mechanism());
+        settings.put("sasl.mechanism.inter.broker.protocol", NODE_MECHANISM);
+        settings.put("sasl.mechanism.controller.protocol", NODE_MECHANISM);
     }
 
     /** Settings for the node's internal superuser client. */
-    static Map<String, Object> client(int broker, String address, Security security) {
+    static Map<String, Object> client(int broker, String address, TransportSecurity transport) {
         // SimulatedLinks reads the id. JMX would need a different one for each client.
         Map<String, Object> settings = new HashMap<>(
                 Map.of("bootstrap.servers", address, "client.id", "meridian-" + broker, "metric.reporters", ""));
-        switch (security.transport) {
+        switch (transport) {
             case TransportSecurity.Tls _ -> {
                 settings.put("security.protocol", "SSL");
                 settings.put("ssl.engine.factory.class", ReloadedTls.OfNodes.class.getName());
             }
             case TransportSecurity.SharedSecret(Bytes secret) -> {
                 settings.put("security.protocol", "SASL_PLAINTEXT");
-                settings.put("sasl.mechanism", security.mechanism());
-                settings.put("sasl.jaas.config", nodeLogin(secret, security.scram));
+                settings.put("sasl.mechanism", NODE_MECHANISM);
+                settings.put("sasl.jaas.config", nodeLogin(secret));
             }
             case TransportSecurity.PlainText _ -> settings.put("security.protocol", "PLAINTEXT");
         }
         return settings;
     }
 
-    private static String nodeLogin(Bytes secret, boolean scram) {
-        String password = "\"" + derived(secret) + "\"";
-        return (scram ? SCRAM : PLAIN) + " username=\"node\" password=" + password + " user_node=" + password + ";";
+    private static String nodeLogin(Bytes secret) {
+        return SCRAM + " username=\"node\" password=\"" + derived(secret) + "\";";
     }
 
     private static String of(String listener, String setting) {

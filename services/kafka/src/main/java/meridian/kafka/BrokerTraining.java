@@ -80,7 +80,7 @@ public final class BrokerTraining {
         while (!brokers.founded()) {
             brokers = brokers.next("n1", internal, Uuid.randomUuid().toString(), Set.of("n1"), false);
         }
-        BrokerSettings.Security security = new BrokerSettings.Security(new TransportSecurity.PlainText(), true);
+        TransportSecurity security = new TransportSecurity.PlainText();
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 "n1",
                 brokers.toJson(),

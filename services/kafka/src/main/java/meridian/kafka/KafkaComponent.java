@@ -121,9 +121,4 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     public List<String> stateNotRestored() {
         return List.of(BrokerRegistry.BROKERS, ReplicationFactor.KEY);
     }
-
-    @Override
-    public List<String> legacyState() {
-        return List.of(BrokerRegistry.BROKERS, FeedRegistry.CHANGES);
-    }
 }

@@ -36,7 +36,6 @@ public record KafkaComponentConfig(
     static KafkaComponentConfig read(Fields fields) {
         Startup startup = Startup.read(
                 fields, "It uses no resources until it starts. The first client must be on a node's machine.");
-        fields.retired("process");
         long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
         Address listen = PORTS.read(
                 fields,

@@ -38,8 +38,6 @@ import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.TlsFiles;
 import meridian.server.TlsPaths;
-import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -122,12 +120,6 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         if (process != null && links.isShapingAllowed()) {
             registry.read().ifPresent(brokers -> process.setLinks(SimulatedLinks.Shapes.of(links.links(), brokers)));
         }
-    }
-
-    /** Release 1.0.0-rc1 has that feature level, and no SCRAM. A new cluster has a lower one for a moment. */
-    private BrokerSettings.Security security() {
-        return new BrokerSettings.Security(
-                transport, node.use(GroupControl.class).featureLevel() != FeatureLevel.NAMED_RESOURCES);
     }
 
     static KafkaService start(KafkaComponentConfig config, NodeContext node) {
@@ -242,8 +234,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers.toJson(),
-                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, security(), folder),
-                BrokerSettings.client(brokers.of(place.id()).id(), address(), security()),
+                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, transport, folder),
+                BrokerSettings.client(brokers.of(place.id()).id(), address(), transport),
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
                 TlsPaths.of(config.port().tls()),
@@ -286,15 +278,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return true;
     }
 
-    /** @param state the values of release 1.0.0-rc1, whose commands read it */
     private record Details(
-            String listen,
-            boolean tls,
-            String state,
-            long leaders,
-            long partitions,
-            long underReplicated,
-            long bytes) {}
+            String listen, boolean tls, long leaders, long partitions, long underReplicated, long bytes) {}
 
     @Override
     public Optional<ComponentStatus> status() {
@@ -305,17 +290,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 .map(RunningBroker::currentLoad)
                 .orElse(Broker.Load.UNKNOWN);
         ComponentStatus status = summarize(process, now);
-        String state =
-                switch (status.state()) {
-                    case DISABLED, IDLE -> "waits";
-                    case STARTING -> "starts";
-                    case READY, SYNCING, DEGRADED -> "runs";
-                    case FAILED -> "failed";
-                };
         return Optional.of(status.withDetails(new Details(
                 config.port().listen().toString(),
                 config.port().tls().isPresent(),
-                state,
                 now.leaders(),
                 now.partitions(),
                 now.underReplicated(),

@@ -56,15 +56,15 @@ class BrokerProcessTest {
 
     @Test
     void a_killed_broker_is_reported_and_restarted_with_its_data() {
-        commands.done("topic create kept");
-        commands.pipe("message\n", "topic", "produce", "kept");
+        commands.done("kafka topic create kept");
+        commands.pipe("message\n", "kafka", "topic", "produce", "kept");
 
         broker().destroyForcibly();
 
         commands.until("status", "kafka .* exited with code 137");
         commands.done("kv put during restart");
         awaitBroker();
-        assertThat(commands.done("topic consume kept")).isEqualToIgnoringNewLines("message");
+        assertThat(commands.done("kafka topic consume kept")).isEqualToIgnoringNewLines("message");
     }
 
     @Test
@@ -83,7 +83,7 @@ class BrokerProcessTest {
     void a_delayed_batch_that_is_larger_than_the_heap_is_delivered() throws Exception {
         int messages = 250;
         long pid = broker().pid();
-        commands.done("queue create jobs --partitions 1");
+        commands.done("kafka queue create jobs --partitions 1");
         Map<String, Object> settings = Map.of(
                 "bootstrap.servers", address,
                 "compression.type", "zstd",

@@ -19,7 +19,7 @@ class BrokerRestartTest {
                 .with(ClusterCommands.REQUIRED)
                 .with(new KafkaComponent())
                 .start()) {
-            new ClusterCommands(cluster).done("topic create orders");
+            new ClusterCommands(cluster).done("kafka topic create orders");
             sendFiveBatches(cluster);
             cluster.restart(0);
             sendFiveBatches(cluster);

@@ -28,13 +28,7 @@ class BrokerSettingsTest {
         BrokerMap brokers = BrokerMap.begin("id").next("n1", "127.0.0.1:9094", "folder", Set.of("n1"), false);
 
         Map<String, String> settings = BrokerSettings.of(
-                config,
-                brokers,
-                "n1",
-                "127.0.0.1",
-                "local",
-                new BrokerSettings.Security(new TransportSecurity.PlainText(), true),
-                Path.of("log"));
+                config, brokers, "n1", "127.0.0.1", "local", new TransportSecurity.PlainText(), Path.of("log"));
 
         assertThat(settings.get("listeners"))
                 .isEqualTo(

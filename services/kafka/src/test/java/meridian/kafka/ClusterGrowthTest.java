@@ -26,13 +26,13 @@ class ClusterGrowthTest {
                 .start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             KafkaClients.createTopic(commands, "old");
-            commands.done("topic consume old --group office");
-            commands.done("topic create single --survive none");
+            commands.done("kafka topic consume old --group office");
+            commands.done("kafka topic create single --survive none");
 
             cluster.add();
             cluster.add();
             commands.done("status --wait 300");
-            commands.done("topic create new");
+            commands.done("kafka topic create new");
 
             try (Admin admin = Admin.create(KafkaClients.settings(cluster.port(0, "kafka")))) {
                 for (TopicDescription topic : Decommission.topics(admin)) {

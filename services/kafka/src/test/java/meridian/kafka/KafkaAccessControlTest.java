@@ -192,7 +192,7 @@ class KafkaAccessControlTest {
     @Test
     @Tag("long")
     void the_metrics_name_no_groups() {
-        commands.done("topic consume first --group payroll --user root");
+        commands.done("kafka topic consume first --group payroll --user root");
         String page = await("the lag", cluster.node(0).metrics()::scrape, text -> text.contains("group_lag_messages{"));
         assertThat(page).contains("group_lag_messages{group=\"*\"}").doesNotContain("payroll");
     }

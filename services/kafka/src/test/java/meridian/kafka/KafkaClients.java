@@ -18,8 +18,8 @@ final class KafkaClients {
 
     /** With the messages "1" and "2". */
     static void createTopic(ClusterCommands commands, String name) {
-        commands.done("topic create " + name + " --set retention.ms=-1");
-        commands.pipe("a:1\nb:2\n", "topic", "produce", name, "--key-separator", ":");
+        commands.done("kafka topic create " + name + " --set retention.ms=-1");
+        commands.pipe("a:1\nb:2\n", "kafka", "topic", "produce", name, "--key-separator", ":");
     }
 
     static String read(Map<String, Object> settings, String topic) {

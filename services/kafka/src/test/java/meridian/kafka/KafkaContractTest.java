@@ -47,7 +47,7 @@ class KafkaContractTest extends ComponentContract {
 
     @Override
     protected void prepare(ClusterCommands commands) {
-        commands.done("topic create contract");
+        commands.done("kafka topic create contract");
     }
 
     @Override
@@ -72,7 +72,7 @@ class KafkaContractTest extends ComponentContract {
                 1,
                 () -> cluster().node(0).cluster().nodes(ClusterMember::draining).size());
         await(Set.of(), () -> cluster().node(0).cluster().nodes(ClusterMember::draining));
-        assertThat(new ClusterCommands(cluster()).done("topic list")).containsPattern("contract +1 +3");
+        assertThat(new ClusterCommands(cluster()).done("kafka topic list")).containsPattern("contract +1 +3");
     }
 
     /** A write waits for all in-sync replicas. Ten in a row are timed, because one may be slow for another reason. */

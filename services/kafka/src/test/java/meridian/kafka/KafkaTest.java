@@ -134,8 +134,8 @@ class KafkaTest {
 
     @Test
     void commands_consume_and_describe_a_topic() {
-        assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
-        assertThat(commands.done("topic describe first")).contains("retention.ms=-1");
+        assertThat(commands.done("kafka topic consume first")).isEqualToIgnoringNewLines("12");
+        assertThat(commands.done("kafka topic describe first")).contains("retention.ms=-1");
     }
 
     @Test
@@ -158,15 +158,15 @@ class KafkaTest {
             producer.send(new ProducerRecord<>("payments", "3"));
             producer.commitTransaction();
         }
-        assertThat(commands.done("topic consume payments --group audit")).isEqualToIgnoringNewLines("123");
-        assertThat(commands.done("group describe audit")).containsPattern("payments +0 +6 +6 +0");
+        assertThat(commands.done("kafka topic consume payments --group audit")).isEqualToIgnoringNewLines("123");
+        assertThat(commands.done("kafka group describe audit")).containsPattern("payments +0 +6 +6 +0");
     }
 
     @Test
     void a_group_is_reset_to_the_earliest_offset() {
-        assertThat(commands.done("topic consume first --group replay")).isEqualToIgnoringNewLines("12");
-        commands.done("group reset replay --to earliest");
-        assertThat(commands.done("topic consume first --group replay --count 1"))
+        assertThat(commands.done("kafka topic consume first --group replay")).isEqualToIgnoringNewLines("12");
+        commands.done("kafka group reset replay --to earliest");
+        assertThat(commands.done("kafka topic consume first --group replay --count 1"))
                 .isEqualToIgnoringNewLines("1");
     }
 
@@ -186,7 +186,7 @@ class KafkaTest {
         settings.put("processing.guarantee", "exactly_once_v2");
         settings.put("state.dir", cluster.home().resolve("streams").toString());
         settings.put("commit.interval.ms", "100");
-        commands.done("topic create counts --home local");
+        commands.done("kafka topic create counts --home local");
         try (KafkaStreams streams = new KafkaStreams(builder.build(), settings)) {
             streams.start();
             Map<String, Object> newer = anonymous();
@@ -198,11 +198,11 @@ class KafkaTest {
 
     @Test
     void a_queue_redelivers_released_messages_delays_others_and_keeps_rejected_ones() {
-        commands.done("queue create jobs");
-        commands.pipe("now\n", "topic", "produce", "jobs");
-        commands.pipe("late\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=3s");
-        commands.pipe("soon\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=100ms");
-        commands.pipe("odd\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=a while");
+        commands.done("kafka queue create jobs");
+        commands.pipe("now\n", "kafka", "topic", "produce", "jobs");
+        commands.pipe("late\n", "kafka", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=3s");
+        commands.pipe("soon\n", "kafka", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=100ms");
+        commands.pipe("odd\n", "kafka", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=a while");
 
         Map<String, Object> settings = anonymous();
         settings.put("group.id", "jobs");
@@ -227,7 +227,7 @@ class KafkaTest {
         assertThat(deliveries)
                 .containsExactlyInAnyOrder("now1", "now2", "soon1", "late1")
                 .containsSubsequence("soon1", "late1");
-        assertThat(commands.done("topic watch jobs.dead --from-beginning --count 2"))
+        assertThat(commands.done("kafka topic watch jobs.dead --from-beginning --count 2"))
                 .contains("soon", "odd");
     }
 
@@ -235,18 +235,18 @@ class KafkaTest {
     @Test
     @Tag("long")
     void a_broken_queue_does_not_block_others() {
-        commands.done("queue create earlier");
-        commands.pipe("hello\n", "topic", "produce", "earlier.delayed", "--header", "meridian-delay=1ms");
-        commands.done("topic watch earlier --from-beginning --count 1");
+        commands.done("kafka queue create earlier");
+        commands.pipe("hello\n", "kafka", "topic", "produce", "earlier.delayed", "--header", "meridian-delay=1ms");
+        commands.done("kafka topic watch earlier --from-beginning --count 1");
 
-        commands.done("topic create orphan.delayed");
-        commands.done("queue create keyed --survive none");
-        commands.done("topic alter keyed --partitions 2 --set cleanup.policy=compact");
-        commands.done("queue create mails");
+        commands.done("kafka topic create orphan.delayed");
+        commands.done("kafka queue create keyed --survive none");
+        commands.done("kafka topic alter keyed --partitions 2 --set cleanup.policy=compact");
+        commands.done("kafka queue create mails");
         for (String queue : List.of("orphan", "keyed", "mails")) {
-            commands.pipe("hello\n", "topic", "produce", queue + ".delayed", "--header", "meridian-delay=1ms");
+            commands.pipe("hello\n", "kafka", "topic", "produce", queue + ".delayed", "--header", "meridian-delay=1ms");
         }
-        assertThat(commands.done("topic watch mails --from-beginning --count 1"))
+        assertThat(commands.done("kafka topic watch mails --from-beginning --count 1"))
                 .contains("hello");
     }
 
@@ -263,7 +263,7 @@ class KafkaTest {
 
     @Test
     void a_store_transaction_sends_its_messages_only_if_it_succeeds() {
-        commands.done("topic create invoices");
+        commands.done("kafka topic create invoices");
         commands.pipe(
                 "",
                 "kv",
@@ -278,36 +278,36 @@ class KafkaTest {
         commands.pipe("", "kv", "txn", "--then", "send mistyped lost");
         commands.pipe("", "kv", "txn", "--then", "send invoices last");
 
-        assertThat(commands.done("topic watch invoices --from-beginning --count 2 --output json"))
+        assertThat(commands.done("kafka topic watch invoices --from-beginning --count 2 --output json"))
                 .containsSubsequence("\"key\":\"anna\",\"value\":\"17\"", "\"key\":null,\"value\":\"last\"")
                 .doesNotContain("\"18\"");
-        commands.until("topic consume meridian-unsent", "lost");
+        commands.until("kafka topic consume meridian-unsent", "lost");
     }
 
     @Test
     void a_space_sends_messages_and_changes_too() throws Exception {
         commands.done("space create shop --survive none");
-        commands.done("topic create receipts");
+        commands.done("kafka topic create receipts");
         commands.pipe("", "kv", "txn", "--space", "shop", "--then", "send receipts anna 17");
-        assertThat(commands.done("topic watch receipts --from-beginning --count 1"))
+        assertThat(commands.done("kafka topic watch receipts --from-beginning --count 1"))
                 .contains("17");
 
-        commands.done("changes create prices --from-keys price/ --space shop");
+        commands.done("kafka changes create prices --from-keys price/ --space shop");
         commands.done("kv put price/apples 9");
         commands.done("kv put price/pears 4 --space shop");
-        commands.until("topic list", "prices");
-        assertThat(commands.done("topic watch prices --from-beginning --count 1 --output json"))
+        commands.until("kafka topic list", "prices");
+        assertThat(commands.done("kafka topic watch prices --from-beginning --count 1 --output json"))
                 .contains("price/pears");
-        assertThat(commands.done("changes list")).containsPattern("prices +price/ +shop");
+        assertThat(commands.done("kafka changes list")).containsPattern("prices +price/ +shop");
         assertThat(request("groups").toString()).doesNotContain("meridian-outbox", "meridian-changes");
-        assertThat(commands.fails("changes create prices --from-keys p --space nowhere"))
+        assertThat(commands.fails("kafka changes create prices --from-keys p --space nowhere"))
                 .contains("no Raft space nowhere");
     }
 
     @Test
     void a_transaction_across_shards_sends_messages_only_if_it_succeeds() {
         commands.done("space create bank --sharded --survive none --copies 1 --split-at b --split-at y");
-        commands.done("topic create transfers");
+        commands.done("kafka topic create transfers");
         for (String message : List.of("first", "repeated")) {
             commands.pipe(
                     "",
@@ -324,7 +324,7 @@ class KafkaTest {
         }
         commands.pipe("", "kv", "txn", "--space", "bank", "--then", "put a 1", "--then", "send transfers last");
 
-        assertThat(commands.done("topic watch transfers --from-beginning --count 2"))
+        assertThat(commands.done("kafka topic watch transfers --from-beginning --count 2"))
                 .contains("first", "last")
                 .doesNotContain("repeated");
     }
@@ -332,40 +332,40 @@ class KafkaTest {
     @Test
     void changes_of_keys_become_messages() {
         commands.done("kv put stock/apples 1");
-        commands.done("topic create stock --set cleanup.policy=compact");
-        commands.done("changes create stock --from-keys stock/");
-        assertThat(commands.done("topic watch stock --from-beginning --count 1"))
+        commands.done("kafka topic create stock --set cleanup.policy=compact");
+        commands.done("kafka changes create stock --from-keys stock/");
+        assertThat(commands.done("kafka topic watch stock --from-beginning --count 1"))
                 .contains("1");
         commands.done("kv put stock/pears 2");
         commands.done("kv put stock/apples 3");
         commands.done("kv del stock/pears");
 
-        assertThat(commands.done("topic watch stock --from-beginning --count 4 --output json"))
+        assertThat(commands.done("kafka topic watch stock --from-beginning --count 4 --output json"))
                 .containsSubsequence(
                         "\"key\":\"stock/apples\",\"value\":\"1\"",
                         "\"key\":\"stock/pears\",\"value\":\"2\"",
                         "\"key\":\"stock/apples\",\"value\":\"3\"",
                         "\"key\":\"stock/pears\",\"value\":null");
-        assertThat(commands.done("changes list")).containsPattern("stock +stock/");
-        commands.done("changes delete stock");
+        assertThat(commands.done("kafka changes list")).containsPattern("stock +stock/");
+        commands.done("kafka changes delete stock");
     }
 
     @Test
     void old_segments_are_read_from_a_bucket_and_deleted_there() {
         commands.done("files mb s3://tiers");
-        commands.done("topic create archive --set remote.storage.enable=true --set local.retention.ms=1");
-        commands.pipe("first\nsecond\n", "topic", "produce", "archive");
+        commands.done("kafka topic create archive --set remote.storage.enable=true --set local.retention.ms=1");
+        commands.pipe("first\nsecond\n", "kafka", "topic", "produce", "archive");
         await(false, () -> Files.exists(cluster.dataFolder(0).resolve("kafka/archive-0/" + "0".repeat(20) + ".log")));
-        assertThat(commands.done("topic watch archive --from-beginning --count 2"))
+        assertThat(commands.done("kafka topic watch archive --from-beginning --count 2"))
                 .containsSubsequence("first", "second");
 
-        commands.done("topic alter archive --set retention.ms=1");
+        commands.done("kafka topic alter archive --set retention.ms=1");
         await(false, () -> commands.done("files ls s3://tiers").contains("archive-0"));
     }
 
     @Test
     void the_console_shows_topics_and_groups() {
-        commands.done("topic consume first --group billing");
+        commands.done("kafka topic consume first --group billing");
 
         assertThat(request("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
         assertThat(request("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
@@ -416,18 +416,18 @@ class KafkaTest {
 
     @Test
     void an_outbox_message_that_its_topic_refuses_does_not_block_the_next() {
-        commands.done("topic create notes");
+        commands.done("kafka topic create notes");
         Store store = cluster.node(0).store();
         store.transact(put(Outbox.key("notes", "1", Optional.empty()), "x".repeat(1_200_000)))
                 .join();
         store.transact(put(Outbox.key("notes", "3", Optional.of(Bytes.utf8("k".repeat(1_300_000)))), ""))
                 .join();
-        commands.until("topic consume meridian-unsent --output json", "k{1300000}");
+        commands.until("kafka topic consume meridian-unsent --output json", "k{1300000}");
         store.transact(put(Outbox.key("notes", "2", Optional.empty()), "next")).join();
 
-        assertThat(commands.done("topic watch notes --from-beginning --count 1"))
+        assertThat(commands.done("kafka topic watch notes --from-beginning --count 1"))
                 .contains("next");
-        commands.until("topic consume meridian-unsent", "x{1200000}");
+        commands.until("kafka topic consume meridian-unsent", "x{1200000}");
     }
 
     @Test
@@ -438,12 +438,13 @@ class KafkaTest {
                     .transact(put(Bytes.utf8(key), "y".repeat(1_400_000)))
                     .join();
         }
-        commands.done("changes create blobs --from-keys blobs/");
-        commands.until("topic list", "blobs");
+        commands.done("kafka changes create blobs --from-keys blobs/");
+        commands.until("kafka topic list", "blobs");
 
-        assertThat(commands.done("topic watch blobs --from-beginning --count 3").length())
+        assertThat(commands.done("kafka topic watch blobs --from-beginning --count 3")
+                        .length())
                 .isGreaterThan(4_200_000);
-        commands.done("changes delete blobs");
+        commands.done("kafka changes delete blobs");
     }
 
     private static Transaction put(Bytes key, String value) {
@@ -463,7 +464,7 @@ class KafkaTest {
                 socket.setSoTimeout(30_000);
                 assertThat(socket.getInputStream().read()).isEqualTo(-1);
             }
-            assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
+            assertThat(commands.done("kafka topic consume first")).isEqualToIgnoringNewLines("12");
         } finally {
             for (Socket socket : silent) {
                 socket.close();
@@ -479,8 +480,8 @@ class KafkaTest {
         cluster.setFreeDisk(0, 0.09);
         try (KafkaProducer<String, String> producer = producer(settings)) {
             await(true, () -> isRefusedForStorage(producer, "filling"));
-            commands.done("topic delete filling");
-            assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
+            commands.done("kafka topic delete filling");
+            assertThat(commands.done("kafka topic consume first")).isEqualToIgnoringNewLines("12");
         } finally {
             cluster.setFreeDisk(0, 1);
             createTopic(commands, "after-filling");

@@ -78,7 +78,7 @@ class TopicBackupTest {
 
     @Test
     void committed_messages_keep_their_offsets_across_gaps() throws Exception {
-        commands.done("topic create gaps --partitions 1 --set max.message.bytes=2000");
+        commands.done("kafka topic create gaps --partitions 1 --set max.message.bytes=2000");
         Map<String, Object> transactional = settings();
         transactional.put("transactional.id", "t");
         try (KafkaProducer<String, String> producer = KafkaClients.producer(transactional)) {
@@ -110,7 +110,7 @@ class TopicBackupTest {
     @Test
     void a_deleted_queue_returns_with_the_offsets_of_its_groups() throws Exception {
         commands.done("kafka queue create jobs");
-        commands.pipe("1\n2\n3\n", "topic", "produce", "jobs");
+        commands.pipe("1\n2\n3\n", "kafka", "topic", "produce", "jobs");
         TopicPartition partition = new TopicPartition("jobs", 0);
         admin.alterConsumerGroupOffsets("audit", Map.of(partition, new OffsetAndMetadata(2, "note")))
                 .all()

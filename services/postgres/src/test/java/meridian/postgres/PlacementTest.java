@@ -3,7 +3,6 @@ package meridian.postgres;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import meridian.base.Bytes;
 import meridian.cluster.Cluster;
 import meridian.cluster.SystemState;
@@ -34,7 +33,7 @@ class PlacementTest {
 
     @Test
     void create_waits_for_a_node_that_has_not_announced_its_region() {
-        SystemState members = new SystemState(shop.cluster.node(0).use(GroupControl.class), Cluster.STATE, List.of());
+        SystemState members = new SystemState(shop.cluster.node(0).use(GroupControl.class), Cluster.STATE);
         // As after its first start. The node announces its site within a second.
         members.update(txn -> txn.delete(Bytes.utf8("sites/n2")));
 

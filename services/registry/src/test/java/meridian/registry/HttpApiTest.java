@@ -53,7 +53,7 @@ class HttpApiTest {
                         .status()
                         .at("/components/registry/state")
                         .asText());
-        assertThat(new SystemState(cluster.node(0).use(GroupControl.class), "registry", List.of()).texts(""))
+        assertThat(new SystemState(cluster.node(0).use(GroupControl.class), "registry").texts(""))
                 .isEmpty();
         assertThat(new Dig(cluster, 0).answers("consul.service.consul", "SRV"))
                 .containsExactly("1 1 " + consul.port() + " n1.node.local.consul.");

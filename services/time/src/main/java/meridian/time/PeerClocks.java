@@ -34,7 +34,7 @@ final class PeerClocks implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClocks.class);
-    private static final Service TELL_CLOCK = new Service(40, "tell-clock", Service.Lane.URGENT);
+    private static final Service TELL_CLOCK = Service.named("tell-clock", Service.Lane.URGENT);
 
     private final Transport transport;
     private final Predicate<NodeId> isMember;

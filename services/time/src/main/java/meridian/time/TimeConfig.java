@@ -103,11 +103,7 @@ public record TimeConfig(
                                 Kinds.PERIOD,
                                 "256s",
                                 "The maximum polling interval, used once a server has been stable for a while."),
-                        fields.value(
-                                fields.renamed("patience", "timeout"),
-                                Kinds.PERIOD,
-                                "1s",
-                                "Timeout for a server's response.")),
+                        fields.value("timeout", Kinds.PERIOD, "1s", "Timeout for a server's response.")),
                 readPtp(fields),
                 fields.value(
                         "bound-max",

@@ -32,8 +32,6 @@ import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 import meridian.server.TlsPaths;
-import meridian.store.GroupControl;
-import meridian.store.state.FeatureLevel;
 
 /** ZooKeeper on one node. One job starts the server, collects all servers' reports, and reconfigures the ensemble. */
 final class RunningZooKeeper implements RunningComponent {
@@ -140,9 +138,7 @@ final class RunningZooKeeper implements RunningComponent {
         if (ensembles.current().isEmpty()) {
             servedNanos = node.ports().ticker().nanos();
             job.join().setInterval(wanted ? STARTING_INTERVAL : IDLE_INTERVAL);
-            if (wanted
-                    && !node.isRestoring()
-                    && node.use(GroupControl.class).featureLevel() >= FeatureLevel.SYSTEM_STATE) {
+            if (wanted && !node.isRestoring()) {
                 ensembles.create();
             }
             return;

@@ -9,7 +9,6 @@ import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.cluster.Cluster;
-import meridian.cluster.SystemState;
 import meridian.node.DataFolder;
 import meridian.node.NodeConfig;
 import meridian.spaces.SpaceBackup;
@@ -89,7 +88,8 @@ public final class Restoration {
                             Stream.of(KeyRange.prefix(SystemKeys.key(Cluster.STATE + "/"))),
                             node.componentTypes().stream()
                                     .flatMap(component -> component.stateNotRestored().stream()
-                                            .flatMap(name -> SystemState.locations(component.name(), name))))
+                                            .map(name ->
+                                                    KeyRange.prefix(SystemKeys.key(component.name() + "/" + name)))))
                     .toList());
             files.forEach((name, content) -> {
                 disk.replace(node.node().data().resolve(name), content);

@@ -10,17 +10,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
-import meridian.net.Service;
 
 /**
  * Scatter-gather JSON queries to all nodes. Peers are mutually authenticated, so authorization happens on the node that
  * receives the browser's request.
  */
 public final class NodeQueries {
-    private static final Rpc.Spec<JsonNode, JsonNode> ASK = new Rpc.Spec<>(
-            new Service(60, "console", Service.Lane.BULK),
-            Rpc.Codec.json(JsonNode.class),
-            Rpc.Codec.json(JsonNode.class));
+    private static final Rpc.Spec<JsonNode, JsonNode> ASK = Rpc.Spec.bulk("console", JsonNode.class, JsonNode.class);
+
     private static final String ABOUT = "about";
 
     private final Rpc<JsonNode, JsonNode> rpc;

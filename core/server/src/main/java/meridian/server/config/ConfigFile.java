@@ -302,19 +302,6 @@ public final class ConfigFile implements Fields {
         return find(name).map(node -> parse(kind, name, node));
     }
 
-    @Override
-    public String renamed(String former, String current) {
-        if (given.containsKey(current) && given.remove(former) != null) {
-            reportError(former, "is the former name of " + within(current) + ", which is also set; remove one of them");
-        }
-        return given.containsKey(former) ? former : current;
-    }
-
-    @Override
-    public void retired(String name) {
-        given.remove(name);
-    }
-
     private Optional<Node> find(String name) {
         known.add(name);
         return Optional.ofNullable(given.get(name)).filter(node -> !isNothing(node));

@@ -12,8 +12,6 @@ import java.util.stream.Stream;
 
 /** Returns a sample for every key read, and records the keys as a JSON schema. */
 public final class Description implements Fields {
-    /** In the schema of a group: the former names of its renamed keys, by their current names. */
-    public static final String FORMER_NAMES = "x-former-names";
 
     /** The name that all samples use, so that their references resolve. */
     private static final String SOME_NAME = Kinds.NAME.example();
@@ -150,18 +148,6 @@ public final class Description implements Fields {
         ObjectNode values = properties.putObject(name).put("type", "object").put("description", meaning);
         describe(values.putObject("additionalProperties"), kind);
         return Map.of();
-    }
-
-    @Override
-    public String renamed(String former, String current) {
-        schema.withObjectProperty(FORMER_NAMES).put(current, former);
-        retired(former);
-        return current;
-    }
-
-    @Override
-    public void retired(String name) {
-        readers.put(name, file -> file.retired(name));
     }
 
     @Override

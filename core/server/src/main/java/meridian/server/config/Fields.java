@@ -42,12 +42,6 @@ public interface Fields {
     /** Values under names of the user's choice, in the order of the file. */
     <T> Map<String, T> namedValues(String name, Kind<T> kind, String meaning);
 
-    /** The name to read a renamed key by: the former one if the file uses it, otherwise the current one. */
-    String renamed(String former, String current);
-
-    /** A key that older files may have, and that has no effect any more. */
-    void retired(String name);
-
     /**
      * Records a problem unless the condition holds. Unlike an exception of the {@link Part}, it is reported even if other
      * keys are invalid.

@@ -86,7 +86,6 @@ final class Applier implements AutoCloseable {
         }
         StateCounters counters = new StateCounters(state);
         counters.leaveGroup();
-        counters.raiseFeatureLevel(FeatureLevel.SHARDS);
         resetShard(Optional.of(range), counters.state(FOUNDED), batch);
         sessions = DedupSessions.read(stored);
     }

@@ -153,8 +153,8 @@ public record State(
                 reader.varint(),
                 reader.text(),
                 readAlarms(reader),
-                reader.hasMore() ? ResultCodec.readUnstarted(reader) : List.of(),
-                reader.hasMore() ? (int) reader.varint() : FeatureLevel.FIRST,
+                ResultCodec.readUnstarted(reader),
+                reader.number(),
                 catalogue);
     }
 

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.backup.RestoreSource;
 import meridian.backup.repository.Backup;
-import meridian.backup.repository.Format1;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.base.Encryption;
@@ -74,18 +73,7 @@ final class RestoreCommand extends LocationCommand {
             disk.delete(scratch);
             disk.createFolders(scratch);
             disk.hide(scratch);
-            Map<String, byte[]> files = Map.of();
-            if (backup.kind() == Backup.Kind.FORMAT_1) {
-                Refusal.unless(
-                        encrypt || (!selection.keys().isSet() && target.keys().isEmpty()),
-                        backup.name()
-                                + " is not encrypted, so the key cannot show who wrote it. If you expect that, restore with --encrypt.");
-                screen.remark(
-                        "It is from an earlier version: it has spaces, users and roles, but no topics, objects, databases or znodes.");
-                new Format1(locked, disk).fetch(backup, scratch);
-            } else {
-                files = unpack(locked, backup, scratch);
-            }
+            Map<String, byte[]> files = unpack(locked, backup, scratch);
             Path snapshot = scratch.resolve(SpaceBackup.DEFAULT);
             target.restore(
                     snapshot,

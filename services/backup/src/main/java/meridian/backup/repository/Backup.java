@@ -15,9 +15,7 @@ public record Backup(String name, Kind kind) {
     public enum Kind {
         COMPLETE("manifest"),
         /** A component failed. */
-        PARTIAL("manifest-partial"),
-        /** The spaces as whole files, from an earlier version. */
-        FORMAT_1("SHA256SUMS");
+        PARTIAL("manifest-partial");
 
         final String file;
 

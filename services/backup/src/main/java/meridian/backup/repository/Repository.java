@@ -93,10 +93,9 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
 
     /** It reads no pack. */
     public boolean isKnownToBeDamaged(Backup backup) {
-        return backup.kind() != Backup.Kind.FORMAT_1
-                && findManifest(backup)
-                        .filter(found -> usablePacks().containsAll(found.packs().keySet()))
-                        .isEmpty();
+        return findManifest(backup)
+                .filter(found -> usablePacks().containsAll(found.packs().keySet()))
+                .isEmpty();
     }
 
     /** Makes the master key sufficient for a restore. A damaged copy is replaced, since every backup needs it. */
@@ -174,10 +173,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     }
 
     public Manifest manifest(Backup backup) {
-        Refusal.unless(
-                backup.kind() != Backup.Kind.FORMAT_1,
-                backup.name()
-                        + " is from an earlier version: it has only spaces, and can only be restored as a whole.");
+
         return findManifest(backup).orElseThrow(() -> damaged(backup.file()));
     }
 
@@ -226,7 +222,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                 files.stream()
                         .filter(file -> file.startsWith(each.name() + "/") && !file.equals(each.file()))
                         .forEach(storage::delete);
-            } else if (each.kind() != Backup.Kind.FORMAT_1) {
+            } else {
                 used.addAll(manifest(each).packs().keySet());
             }
         }

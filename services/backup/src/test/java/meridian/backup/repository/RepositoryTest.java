@@ -10,7 +10,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +22,6 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Encryption;
 import meridian.base.Environment;
-import meridian.base.Hashes;
 import meridian.base.Machine;
 import meridian.base.Randomness;
 import meridian.component.BackupSource;
@@ -281,26 +279,6 @@ class RepositoryTest {
         assertThatThrownBy(() -> repository.prune(second, 2)).hasMessageContaining("damaged");
 
         assertThat(packs()).hasSize(2);
-    }
-
-    @Test
-    void a_backup_of_the_first_format_is_verified_and_its_names_stay_in_the_folder() {
-        String name = Backup.name(Instant.EPOCH, "n1");
-        String checksum = HexFormat.of().formatHex(Hashes.sha256().digest(new byte[3]));
-        Runnable fetch = () -> new Format1(repository, disk).fetch(repository.find(""), home);
-        repository.storage().put(name + "/a", new byte[3]);
-        repository
-                .storage()
-                .put(name + "/SHA256SUMS", Bytes.utf8(checksum + "  a\n").array());
-        fetch.run();
-        assertThat(home.resolve("a")).hasSize(3);
-
-        repository.storage().put(name + "/a", new byte[2]);
-        assertThatThrownBy(fetch::run).hasMessageContaining("/a is missing or");
-        for (String checksums : List.of("", checksum + "  ../a\n")) {
-            repository.storage().put(name + "/SHA256SUMS", Bytes.utf8(checksums).array());
-            assertThatThrownBy(fetch::run).hasMessageContaining("SHA256SUMS");
-        }
     }
 
     @Test

@@ -32,14 +32,13 @@ public record BodyPart(Blob blob, String home, Digests digests, long writtenMill
         return digests.write(
                         out.list(blob.nodes(), node -> out.text(node.name())).text(home))
                 .varint(writtenMillis)
-                .varint(blob.size() - size)
+                .varint(size)
                 .toBytes();
     }
 
     public static BodyPart of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
         Blob blob = new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text())));
-        return new BodyPart(
-                blob, in.text(), Digests.read(in), in.varint(), blob.size() - (in.hasMore() ? in.varint() : 0));
+        return new BodyPart(blob, in.text(), Digests.read(in), in.varint(), in.varint());
     }
 }

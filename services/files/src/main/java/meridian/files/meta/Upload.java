@@ -13,7 +13,7 @@ import meridian.store.KeyValue;
  * @param id also the id of the resulting body
  * @param algorithm of its checksum; empty for none
  * @param fullObject whether the checksum is full-object rather than composite
- * @param initiator the user who created it; empty in rows of earlier versions
+ * @param initiator the user who created it
  */
 public record Upload(
         ObjectName name, Uid id, ObjectMetadata labels, String algorithm, boolean fullObject, String initiator) {
@@ -36,11 +36,6 @@ public record Upload(
     static Upload of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
         return new Upload(
-                ObjectName.parse(in.text()),
-                Uid.read(in),
-                ObjectMetadata.read(in),
-                in.text(),
-                in.bool(),
-                in.hasMore() ? in.text() : "");
+                ObjectName.parse(in.text()), Uid.read(in), ObjectMetadata.read(in), in.text(), in.bool(), in.text());
     }
 }

@@ -15,7 +15,7 @@ import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
 /** The headers of SSE-S3 and SSE-C, and a bucket's encryption configuration. A cluster with a master key encrypts all objects. */
-record EncryptionApi(ObjectStore objects, S3Handler.Cluster cluster) {
+record EncryptionApi(ObjectStore objects) {
     private static final String HEADER = "x-amz-server-side-encryption";
     private static final String SOURCE_HEADER = "x-amz-copy-source-server-side-encryption";
     private static final String ALGORITHM = "-customer-algorithm";
@@ -61,8 +61,6 @@ record EncryptionApi(ObjectStore objects, S3Handler.Cluster cluster) {
         if (Stream.of(ALGORITHM, KEY, KEY_MD5).map(value).allMatch(String::isEmpty)) {
             return Optional.empty();
         }
-        S3Error.NotImplemented.unless(
-                cluster.protectsObjects(), "Customer keys need all nodes upgraded: meridian upgrade finish.");
         S3Error.InvalidArgument.unless(value.apply(ALGORITHM).equals(AES256), "The customer algorithm must be AES256.");
         byte[] key = Base64.getDecoder().decode(value.apply(KEY));
         S3Error.InvalidArgument.unless(

@@ -64,7 +64,7 @@ public final class LifecycleRule {
                 .toList();
     }
 
-    /** Stricter than {@link #parse}, which also reads what earlier versions have stored. Returns the document. */
+    /** Checks a configuration from a client, and returns it. */
     static String validate(String document) {
         List<Xml> rules = Xml.parse(document).only("Rule").all("Rule");
         S3Error.MalformedXML.unless(!rules.isEmpty(), "A lifecycle configuration needs at least one rule.");

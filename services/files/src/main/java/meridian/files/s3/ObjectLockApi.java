@@ -14,7 +14,7 @@ import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
 /** Object Lock. Write permission can add protection. Removing it, where that is possible, needs admin permission. */
-record ObjectLockApi(ObjectStore objects, S3Access access, S3Handler.Cluster cluster) {
+record ObjectLockApi(ObjectStore objects, S3Access access) {
     private static final int CHARACTERS_MAX = 1 << 10;
 
     /** A new bucket, with Object Lock if the request asks for it. */
@@ -32,9 +32,6 @@ record ObjectLockApi(ObjectStore objects, S3Access access, S3Handler.Cluster clu
     }
 
     private Bucket configured(Bucket bucket, String document) {
-        S3Error.NotImplemented.unless(
-                cluster.protectsObjects(),
-                "Not all nodes support Object Lock: upgrade them, then run meridian upgrade finish.");
         S3Error.InvalidBucketState.unless(bucket.keepsVersions(), "Object Lock requires versioning.");
         S3Error.EntityTooLarge.unless(document.length() <= CHARACTERS_MAX, "The configuration is limited to 1 KiB.");
         ObjectLock.ofDefault(document, objects.instant());

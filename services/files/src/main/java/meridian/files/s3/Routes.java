@@ -58,7 +58,7 @@ final class Routes {
     record Route(String name, Need need, Optional<BucketPolicy.Action> orPolicy, Action action) {}
 
     Routes(ObjectStore objects, S3Access access, S3Handler.Cluster cluster, Quotas quotas) {
-        ObjectLockApi locks = new ObjectLockApi(objects, access, cluster);
+        ObjectLockApi locks = new ObjectLockApi(objects, access);
         add("GET /bucket?object-lock", "GetObjectLockConfiguration", Need.READ_BUCKET, locks::getConfiguration);
         add("PUT /bucket?object-lock", "PutObjectLockConfiguration", Need.ADMIN, locks::putConfiguration);
         add("GET /bucket/key?retention", "GetObjectRetention", Need.READ, locks::getRetention);
@@ -69,7 +69,7 @@ final class Routes {
                 new BucketApi(objects, access, locks),
                 new ListApi(objects),
                 new BucketSettings(objects.buckets(), access));
-        EncryptionApi sse = new EncryptionApi(objects, cluster);
+        EncryptionApi sse = new EncryptionApi(objects);
         add("GET /bucket?encryption", "GetBucketEncryption", Need.READ_BUCKET, sse::getConfiguration);
         add("PUT /bucket?encryption", "PutBucketEncryption", Need.ADMIN, sse::putConfiguration);
         // As in S3, it resets the bucket to the default.

@@ -48,9 +48,6 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         /** Returns when the metadata is reachable. The first call creates its space. */
         void open();
 
-        /** Whether all nodes enforce Object Lock and customer keys. */
-        boolean protectsObjects();
-
         Xml repair();
 
         void audit(AuditEntry entry);

@@ -3,7 +3,6 @@ package meridian.kafka.command;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
@@ -14,13 +13,9 @@ import picocli.CommandLine.Command;
 public final class KafkaCommands {
     private KafkaCommands() {}
 
-    /** The group {@code kafka}, and its subcommands as hidden aliases at the top level. */
     public static List<CommandEntry> all(CommandContext context) {
-        List<CommandEntry> below = subcommands(context);
-        CommandEntry kafka =
-                CommandEntry.group("kafka", "Manages topics, queues, consumer groups and change feeds.", () -> below);
-        return Stream.concat(Stream.of(kafka), below.stream().map(CommandEntry::hidden))
-                .toList();
+        return List.of(CommandEntry.group(
+                "kafka", "Manages topics, queues, consumer groups and change feeds.", () -> subcommands(context)));
     }
 
     private static List<CommandEntry> subcommands(CommandContext context) {

@@ -29,11 +29,9 @@ import meridian.registry.catalog.Permissions;
 import meridian.registry.catalog.RegistryException;
 import meridian.registry.catalog.Stored;
 import meridian.registry.write.Command;
-import meridian.store.GroupControl;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreError;
-import meridian.store.state.FeatureLevel;
 
 /**
  * The path of all writes. A node sends them to the leader, which evaluates those that are waiting against its replica and
@@ -87,8 +85,7 @@ public final class Writer {
     private CompletableFuture<WriteResult> send(Request request, int attempt) {
         Optional<NodeId> leader =
                 node.store().group().leader().filter(node.cluster().nodes(ClusterMember::isAlive)::contains);
-        boolean upgraded = node.use(GroupControl.class).featureLevel() >= FeatureLevel.SYSTEM_STATE;
-        if (leader.isPresent() && upgraded) {
+        if (leader.isPresent()) {
             return rpc.call(leader.get(), request, TIMEOUT).exceptionally(failure -> {
                 throw RegistryException.failed("The outcome of the write is unknown: "
                         + Objects.requireNonNullElse(failure.getCause(), failure)
@@ -96,10 +93,7 @@ public final class Writer {
             });
         }
         if (attempt == ATTEMPTS_MAX) {
-            return CompletableFuture.failedFuture(RegistryException.failed(
-                    leader.isEmpty()
-                            ? "No cluster leader"
-                            : "The registry is available after meridian upgrade finish."));
+            return CompletableFuture.failedFuture(RegistryException.failed("No cluster leader"));
         }
         return CompletableFuture.completedFuture(attempt + 1)
                 .thenComposeAsync(

@@ -1,14 +1,11 @@
-package meridian.store.state;
+package meridian.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import meridian.access.AccessChange;
-import meridian.access.Permission;
-import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Timestamp;
@@ -16,18 +13,18 @@ import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
 import meridian.server.Refusal;
-import meridian.store.MachineFixture;
-import meridian.store.StoreConfig;
-import meridian.store.StoreError;
-import meridian.store.StoreGroup;
+import meridian.store.state.FeatureLevel;
+import meridian.store.state.ResultCodec;
+import meridian.store.state.StoreCodec;
+import meridian.store.state.StoreCommand;
+import meridian.store.state.StoreMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes of different versions in one group. */
 class FeatureLevelTest {
     private static final NodeId OLD = new NodeId("n3");
-    private static final AccessChange.GrantPermission ON_TOPIC = new AccessChange.GrantPermission(
-            "writer", new Permission("topic", Permission.Action.WRITE, Bytes.utf8("orders"), Bytes.EMPTY));
+    private static final StoreCommand CHECKSUM = new StoreCommand.Checksum(1 << 20);
 
     @TempDir
     Path folder;
@@ -37,8 +34,8 @@ class FeatureLevelTest {
         try (StoreGroup stores =
                 new StoreGroup(folder, 3, StoreConfig.DEFAULT, 1, node -> node.equals(OLD) ? 1 : FeatureLevel.NEWEST)) {
             stores.awaitApplied(stores.leader().accounts().change(new AccessChange.AddRole("writer")));
-            assertThat(stores.awaitRefusal(stores.leader().accounts().change(ON_TOPIC)))
-                    .isEqualTo(new StoreError.FeatureLevelTooLow(FeatureLevel.NAMED_RESOURCES, 1));
+            assertThat(stores.awaitRefusal(stores.leader().submit(CHECKSUM, ResultCodec.NUMBER)))
+                    .isEqualTo(new StoreError.FeatureLevelTooLow(FeatureLevel.CHECKSUMS, 1));
             assertThat(stores.leader().status().featureLevel()).isEqualTo(1);
         }
     }
@@ -48,7 +45,7 @@ class FeatureLevelTest {
         try (StoreGroup stores = new StoreGroup(folder, 3, StoreConfig.DEFAULT)) {
             assertThat(stores.store(stores.follower()).status().featureLevel()).isEqualTo(FeatureLevel.NEWEST);
             stores.awaitApplied(stores.leader().accounts().change(new AccessChange.AddRole("writer")));
-            stores.awaitApplied(stores.leader().accounts().change(ON_TOPIC));
+            stores.awaitApplied(stores.leader().submit(CHECKSUM, ResultCodec.NUMBER));
         }
     }
 
@@ -67,12 +64,6 @@ class FeatureLevelTest {
             newer.apply(entry);
         }
         assertThatThrownBy(() -> open(2)).isInstanceOf(Refusal.class).hasMessage(advice);
-    }
-
-    @Test
-    void a_state_written_before_there_were_levels_is_of_the_first() {
-        byte[] now = State.EMPTY.encode();
-        assertThat(State.decode(Arrays.copyOf(now, now.length - 1))).isEqualTo(State.EMPTY);
     }
 
     private StoreMachine open(int newest) {
