@@ -28,7 +28,7 @@ record CacheStatus(
         List<Shard> shards) {
     private static final int MEBIBYTE = 1 << 20;
 
-    /** A shard's primary and its number of replicas, which only the primary knows. The names are released JSON fields. */
+    /** A shard's primary and its number of replicas, which only the primary knows.  */
     record Shard(String owner, int copies) {}
 
     static ComponentStatus of(CacheServer server, long memory) {

@@ -36,7 +36,7 @@ final class CacheOptions {
             try {
                 RespClient client = new RespClient(sockets, node);
                 login(client);
-                // Older nodes refuse this, and never redirect.
+
                 client.request("client", "no-redirect", "on");
                 return client;
             } catch (UncheckedIOException e) {

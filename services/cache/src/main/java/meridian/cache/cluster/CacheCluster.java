@@ -27,6 +27,7 @@ import meridian.cache.engine.Slot;
 import meridian.cache.engine.Topology;
 import meridian.cache.engine.Topology.Part;
 import meridian.cache.persistence.PersistentCache;
+import meridian.cache.persistence.SnapshotFile;
 import meridian.cache.region.RegionSync;
 import meridian.cache.region.Regions;
 import meridian.cluster.Cluster;

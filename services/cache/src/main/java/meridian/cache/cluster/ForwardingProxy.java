@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardingProxy {
     /** From the client's node to the primary. */
-    private static final Service THERE = new Service(50, "cache-request", Service.Lane.BULK);
+    private static final Service THERE = Service.named("cache-request", Service.Lane.BULK);
 
-    private static final Service BACK = new Service(51, "cache-reply", Service.Lane.BULK);
+    private static final Service BACK = Service.named("cache-reply", Service.Lane.BULK);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int PIECE = 128 << 10;
@@ -186,7 +186,6 @@ final class ForwardingProxy {
                         .varint(shard)
                         .text(client.address())
                         .bool(client.isLocal())
-                        .text(Caller.nameOf(caller))
                         .text(CallerText.format(caller))
                         .toArray(),
                 0);
@@ -253,9 +252,8 @@ final class ForwardingProxy {
                 session().run();
                 return taken();
             } else if (shard < caches.size() && isPrimary.test(shard)) {
-                String user = in.text();
-                session =
-                        new Session(caches.get(shard), this, around, CallerText.parse(in.hasMore() ? in.text() : user));
+
+                session = new Session(caches.get(shard), this, around, CallerText.parse(in.text()));
             } else {
                 close();
             }

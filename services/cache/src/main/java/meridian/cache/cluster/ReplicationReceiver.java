@@ -1,10 +1,10 @@
 package meridian.cache.cluster;
 
-import java.util.Arrays;
 import java.util.List;
 import meridian.base.ByteReader;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
+import meridian.cache.persistence.Batch;
 import meridian.net.Transport;
 import meridian.server.Tasks;
 
@@ -14,7 +14,7 @@ final class ReplicationReceiver {
     private long newest;
     private long term;
 
-    /** Sequence number of the last message. Each replica has its own sequence. */
+    /** Sequence number of the last message. Each replica has its own sequence, and number 1 begins a full sync. */
     private long number;
 
     /** The replication offset in changes, by which replicas are compared. */
@@ -67,9 +67,10 @@ final class ReplicationReceiver {
     }
 
     private byte take(ByteReader in) {
-        long remote = in.varint();
-        boolean begins = in.u8() == ReplicationSender.BEGIN;
         long next = in.varint();
+        boolean begins = next == 1;
+        Batch batch = Batch.read(in);
+        long remote = batch.position().epoch();
         if (remote < Math.max(term, newest) || (!begins && (remote != term || next != number + 1))) {
             return ReplicationSender.LOST;
         }
@@ -80,34 +81,9 @@ final class ReplicationReceiver {
         cache.tick();
         term = remote;
         number = next;
-        // Unless the primary sends a position, which older versions do not.
-        position = next;
-        while (in.hasMore()) {
-            switch (in.u8()) {
-                case ReplicationSender.VALUE -> {
-                    Database database = cache.database(in.number());
-                    byte[] key = in.byteArray();
-                    long end = in.varint();
-                    database.unpack(key, in.byteArray(), end);
-                }
-                case ReplicationSender.GONE ->
-                    cache.database(in.number()).keys().remove(in.byteArray());
-                case ReplicationSender.WHOLE -> whole = true;
-                default -> {
-                    Database database = cache.database(in.number());
-                    long now = in.varint();
-                    byte[][] args = new byte[in.count()][];
-                    for (int i = 0; i < args.length; i++) {
-                        args[i] = in.byteArray();
-                    }
-                    if (Arrays.equals(args[0], ReplicationSender.POSITION)) {
-                        position = now;
-                    } else {
-                        cache.repeat(database, now, args);
-                    }
-                }
-            }
-        }
+        batch.applyTo(cache);
+        position = batch.position().index();
+        whole = !batch.partial();
         return ReplicationSender.TAKEN;
     }
 }

@@ -1,7 +1,6 @@
 package meridian.cache.cluster;
 
 import io.netty.channel.EventLoop;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,13 +10,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import meridian.base.ByteWriter;
+import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.ReplicationFeed;
+import meridian.cache.persistence.Batch;
+import meridian.cache.persistence.Entry;
+import meridian.cache.persistence.Position;
 import meridian.net.Service;
 import meridian.net.Transport;
 
@@ -26,20 +28,7 @@ import meridian.net.Transport;
  * concurrent changes; from then on it gets deterministic commands.
  */
 final class ReplicationSender implements ReplicationFeed {
-    static final Service SERVICE = new Service(52, "cache-copy", Service.Lane.BULK);
-
-    static final int BEGIN = 0;
-    static final int GO_ON = 1;
-
-    static final int VALUE = 0;
-    static final int GONE = 1;
-    static final int COMMAND = 2;
-
-    /** The full sync is complete. */
-    static final int WHOLE = 3;
-
-    /** Pseudo-command with the replica's offset; older nodes skip it as unknown. */
-    static final byte[] POSITION = "position".getBytes(StandardCharsets.US_ASCII);
+    static final Service SERVICE = Service.named("cache-copy", Service.Lane.BULK);
 
     /** A response: the message is out of sequence. */
     static final byte LOST = 0;
@@ -93,7 +82,7 @@ final class ReplicationSender implements ReplicationFeed {
     private final class Replica {
         private final NodeId node;
         private boolean copying = true;
-        private boolean begun;
+
         private int database;
         private long cursor;
         private long number;
@@ -107,16 +96,12 @@ final class ReplicationSender implements ReplicationFeed {
             this.node = node;
         }
 
-        void send(byte[] changes, long upTo) {
-            ByteWriter out = new ByteWriter(changes.length + 64)
-                    .varint(shard)
-                    .varint(term)
-                    .u8(begun ? GO_ON : BEGIN)
-                    .varint(++number)
-                    .raw(changes);
-            write(out, 0, upTo, new byte[][] {POSITION});
-            byte[] message = out.toArray();
-            begun = true;
+        void send(Bytes entries, Bytes changes) {
+            long upTo = position;
+            Batch batch = new Batch(new Position(term, upTo), copying, entries, changes);
+            byte[] message = batch.write(
+                            new ByteWriter(batch.bytes()).varint(shard).varint(++number))
+                    .toArray();
             unconfirmed += message.length;
             links.call(node, SERVICE, message, TIMEOUT)
                     .whenComplete((response, failure) -> loop.execute(() -> {
@@ -135,17 +120,16 @@ final class ReplicationSender implements ReplicationFeed {
             while (copying && !lost && unconfirmed < UNCONFIRMED_WHILE_COPYING) {
                 if (database == cache.allDatabases().size()) {
                     copying = false;
-                    values.u8(WHOLE);
+
                     sendValues();
                 } else {
                     Database from = cache.database(database);
-                    List<byte[]> keys = new ArrayList<>();
                     cursor = from.keys()
                             .scan(
                                     cursor,
                                     ENTRIES_AT_ONCE,
-                                    address -> keys.add(from.keys().key(address)));
-                    keys.forEach(key -> value(from, key));
+                                    address -> Entry.of(database, from.keys(), address)
+                                            .write(values));
                     if (cursor == 0) {
                         database++;
                     }
@@ -159,18 +143,14 @@ final class ReplicationSender implements ReplicationFeed {
         void value(Database from, byte[] key) {
             long address = from.keys().find(key);
             if (address == Keyspace.NONE) {
-                values.u8(GONE).varint(from.number()).bytes(key);
+                new Entry(from.number(), Bytes.wrap(key), Keyspace.NEVER, Bytes.EMPTY).write(values);
             } else {
-                values.u8(VALUE)
-                        .varint(from.number())
-                        .bytes(key)
-                        .varint(from.keys().end(address))
-                        .bytes(ValueCodec.write(from.keys(), address));
+                Entry.of(from.number(), from.keys(), address).write(values);
             }
         }
 
         private void sendValues() {
-            send(values.toArray(), position);
+            send(values.toBytes(), Bytes.EMPTY);
             values = new ByteWriter(CHUNK);
         }
     }
@@ -192,7 +172,7 @@ final class ReplicationSender implements ReplicationFeed {
             // A restarted node is empty, and would count as a replica until the next change.
             replicas.values().stream()
                     .filter(copy -> !copy.copying && !copy.lost)
-                    .forEach(copy -> copy.send(new byte[0], position));
+                    .forEach(copy -> copy.send(Bytes.EMPTY, Bytes.EMPTY));
         }
         whole = having(0);
         unconfirmedWrites = position
@@ -231,16 +211,9 @@ final class ReplicationSender implements ReplicationFeed {
                 }
             }
         }
-        write(commands, database.number(), now, args);
+        Batch.writeCommand(commands, database, now, args);
         if (commands.length() > CHUNK) {
             sendNow();
-        }
-    }
-
-    private static void write(ByteWriter out, int database, long now, byte[][] args) {
-        out.u8(COMMAND).varint(database).varint(now).varint(args.length);
-        for (byte[] word : args) {
-            out.bytes(word);
         }
     }
 
@@ -260,11 +233,11 @@ final class ReplicationSender implements ReplicationFeed {
 
     void sendNow() {
         if (commands.length() > 0) {
-            byte[] all = commands.toArray();
-            commands = new ByteWriter(all.length);
+            Bytes all = commands.toBytes();
+            commands = new ByteWriter(all.length());
             replicas.values().stream()
                     .filter(copy -> !copy.copying && !copy.lost)
-                    .forEach(copy -> copy.send(all, position));
+                    .forEach(copy -> copy.send(Bytes.EMPTY, all));
         }
     }
 

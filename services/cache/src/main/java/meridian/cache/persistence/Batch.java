@@ -7,50 +7,53 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 
 /**
- * The atomic unit of the append-only file and of replication. It never ends within a script or transaction.
+ * The unit of replication, of snapshots and of the append-only file. In a persistent shard it never ends within a script or transaction.
  *
  * @param partial whether more entries of a snapshot follow
- * @param entries of a snapshot; they precede the commands
+ * @param entries encoded {@link Entry} records, which are applied before the commands
  */
-record Batch(Position position, boolean partial, Bytes entries, Bytes commands) {
+public record Batch(Position position, boolean partial, Bytes entries, Bytes commands) {
     private static final int OVERHEAD = 128;
 
-    static void writeCommand(ByteWriter out, Database database, long now, byte[][] args) {
+    public static void writeCommand(ByteWriter out, Database database, long now, byte[][] args) {
         out.varint(database.number()).varint(now).varint(args.length);
         for (byte[] word : args) {
             out.bytes(word);
         }
     }
 
-    void applyTo(Cache cache) {
-        for (Entry entry : Entry.readAll(entries.array())) {
-            cache.database(entry.database())
-                    .unpack(entry.key().array(), entry.value().array(), entry.expiry());
-        }
+    public void applyTo(Cache cache) {
+        Entry.readAll(entries.array()).forEach(entry -> entry.applyTo(cache));
         ByteReader in = new ByteReader(commands.array());
         while (in.hasMore()) {
-            cache.repeat(
-                    cache.database(in.number()),
-                    in.varint(),
-                    in.list(in::byteArray).toArray(byte[][]::new));
+            Database database = cache.database(in.number());
+            long now = in.varint();
+            byte[][] args = new byte[in.count()][];
+            for (int i = 0; i < args.length; i++) {
+                args[i] = in.byteArray();
+            }
+            cache.repeat(database, now, args);
         }
     }
 
     /** Its approximate size in memory. */
-    int bytes() {
+    public int bytes() {
         return OVERHEAD + entries.length() + commands.length();
     }
 
     byte[] encode() {
-        return position.write(new ByteWriter(bytes()))
-                .bool(partial)
-                .bytes(entries)
-                .bytes(commands)
-                .toArray();
+        return write(new ByteWriter(bytes())).toArray();
+    }
+
+    public ByteWriter write(ByteWriter out) {
+        return position.write(out).bool(partial).bytes(entries).bytes(commands);
     }
 
     static Batch decode(byte[] record) {
-        ByteReader in = new ByteReader(record);
+        return read(new ByteReader(record));
+    }
+
+    public static Batch read(ByteReader in) {
         return new Batch(Position.read(in), in.bool(), in.bytes(), in.bytes());
     }
 }

@@ -7,7 +7,6 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.KeyspaceSnapshot;
-import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 
@@ -31,12 +30,7 @@ final class Snapshot {
         }
 
         private void visit(long address) {
-            new Entry(
-                            database,
-                            Bytes.wrap(keys.key(address)),
-                            keys.end(address),
-                            Bytes.wrap(ValueCodec.write(keys, address)))
-                    .write(entries);
+            Entry.of(database, keys, address).write(entries);
         }
     }
 

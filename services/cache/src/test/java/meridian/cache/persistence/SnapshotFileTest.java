@@ -1,4 +1,4 @@
-package meridian.cache.cluster;
+package meridian.cache.persistence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import meridian.base.Encryption;
 import meridian.base.Machine;
+import meridian.cache.cluster.Contents;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
@@ -47,7 +48,8 @@ class SnapshotFileTest {
         assertThat(snapshot.load(cache(62_000), AGE_MAX)).isEmpty();
 
         byte[] flipped = Files.readAllBytes(snapshot.file());
-        byte[] cut = Arrays.copyOf(flipped, flipped.length - 8);
+        // The last eight bytes are the marker after the last record.
+        byte[] cut = Arrays.copyOf(flipped, flipped.length - 9);
         flipped[flipped.length / 2] ^= 1;
         for (byte[] damaged : List.of(cut, flipped)) {
             Files.write(snapshot.file(), damaged);
