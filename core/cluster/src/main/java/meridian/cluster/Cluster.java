@@ -144,6 +144,11 @@ public final class Cluster implements AutoCloseable {
         return detector.isDeadFor(node, time);
     }
 
+    /** Returns whether this node has suspected a member for so long, even if other members still reach it. */
+    public boolean isSuspectedFor(NodeId node, Duration time) {
+        return detector.isSuspectedFor(node, time);
+    }
+
     /** Between any two members, as one of them last reported it. */
     public Optional<Duration> roundTrip(NodeId one, NodeId other) {
         if (one.equals(other)) {

@@ -110,10 +110,14 @@ public final class FailureDetector {
     }
 
     /** Whether this node alone has suspected the member for {@code cluster.dead-after}. */
-    public synchronized boolean isOverdue(NodeId member) {
+    public boolean isOverdue(NodeId member) {
+        return isSuspectedFor(member, deadAfter);
+    }
+
+    synchronized boolean isSuspectedFor(NodeId member, Duration time) {
         detectPause();
         Long since = suspectSince.get(member);
-        return since != null && ticker.since(since).compareTo(deadAfter) >= 0;
+        return since != null && ticker.since(since).compareTo(time) >= 0;
     }
 
     /** Whether a majority of all members, with this node, has. It applies to a stopped member too. */

@@ -69,7 +69,16 @@ final class Call {
         future.completeExceptionally(failure(delivery, peer, service, reason));
     }
 
+    void fail(Failure response) {
+        future.completeExceptionally(new TransportException(
+                response.delivery(), describe(peer, service, response.text()), response.unserved()));
+    }
+
     static TransportException failure(Delivery delivery, NodeId peer, Service service, String reason) {
-        return new TransportException(delivery, "request to " + service.name() + " at " + peer + ": " + reason);
+        return new TransportException(delivery, describe(peer, service, reason));
+    }
+
+    private static String describe(NodeId peer, Service service, String reason) {
+        return "request to " + service.name() + " at " + peer + ": " + reason;
     }
 }

@@ -189,7 +189,7 @@ final class Link {
     }
 
     void failed(long id, Failure failure) {
-        settle(id, call -> call.fail(failure.delivery(), failure.text()));
+        settle(id, call -> call.fail(failure));
     }
 
     /** The current connection is lost, with everything that relied on it. */

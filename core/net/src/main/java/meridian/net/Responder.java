@@ -24,7 +24,8 @@ final class Responder {
     CompletableFuture<Message> respond(Message request) {
         Optional<Transport.Handler> handler = services.find(request.service());
         if (handler.isEmpty()) {
-            return unhandled(request, "the peer does not serve this (yet)");
+            return CompletableFuture.completedFuture(
+                    request.failure(new Failure(Delivery.NONE, "the peer does not serve this (yet)", true)));
         }
         int count = handling.incrementAndGet();
         if (count > limits.requestsInFlightMax()) {

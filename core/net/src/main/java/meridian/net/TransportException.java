@@ -13,10 +13,21 @@ public final class TransportException extends RuntimeException {
     }
 
     private final Delivery delivery;
+    private final boolean unserved;
 
     public TransportException(Delivery delivery, String message) {
+        this(delivery, message, false);
+    }
+
+    TransportException(Delivery delivery, String message, boolean unserved) {
         super(message);
         this.delivery = delivery;
+        this.unserved = unserved;
+    }
+
+    /** Returns whether the peer answered that it has no handler for the service, as when a component is off or has not started. */
+    public boolean isUnserved() {
+        return unserved;
     }
 
     public Delivery delivery() {

@@ -32,7 +32,7 @@ public final class Watchdog implements AutoCloseable {
             String component,
             String name,
             ExecutorService executor,
-            Runnable whileStuck,
+
             AtomicInteger pendingPolls,
             AtomicReference<@Nullable Thread> lastThread) {
         void respond() {
@@ -60,12 +60,8 @@ public final class Watchdog implements AutoCloseable {
 
     /** Watches an executor until it is shut down. */
     public void watch(String component, String name, ExecutorService executor) {
-        watch(component, name, executor, () -> {});
-    }
 
-    /** @param whileStuck is called at each poll, and must not block */
-    public void watch(String component, String name, ExecutorService executor, Runnable whileStuck) {
-        probes.add(new Probe(component, name, executor, whileStuck, new AtomicInteger(), new AtomicReference<>()));
+        probes.add(new Probe(component, name, executor, new AtomicInteger(), new AtomicReference<>()));
     }
 
     private void poll(Probe probe) {
@@ -75,12 +71,10 @@ public final class Watchdog implements AutoCloseable {
                 probes.remove(probe);
             } else if (polls == 0) {
                 probe.executor.execute(probe::respond);
-            } else if (polls >= STUCK_POLLS) {
-                if (polls == STUCK_POLLS) {
-                    LOG.error("Thread {} of {} is stuck", probe.name, probe.component, probe.stack());
-                }
-                probe.whileStuck.run();
+            } else if (polls == STUCK_POLLS) {
+                LOG.error("Thread {} of {} is stuck", probe.name, probe.component, probe.stack());
             }
+
         } catch (RejectedExecutionException _) {
             probes.remove(probe);
         } catch (RuntimeException e) {

@@ -109,7 +109,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         PersistentCache.requireMatchingFiles(node.ports().disk(), folder, config.persistence(), config.shards());
         AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
         ReplicatedLibraries libraries = new ReplicatedLibraries(node.state());
-        CacheServer server = CacheServer.start(
+        CacheServer server = new CacheServer(
                 config,
                 libraries,
                 node.ports(),
@@ -125,18 +125,12 @@ public final class CacheComponent implements Component<CacheConfig> {
                         caches,
                         config.layout(node.use(NodeLocality.class)),
                         new CacheCluster.Surroundings(
-                                node.store(),
-                                node.state(),
-                                node.cluster(),
-                                node.links(),
-                                node.ports(),
-                                node.encryption(),
+                                node,
                                 folder,
                                 threads,
                                 // Without its port a primary would have clients redirected to another process.
                                 () -> Objects.requireNonNull(access.get()).isReady()
-                                        && listener.bindError().isEmpty(),
-                                node.diskAlarm()::refusal),
+                                        && listener.bindError().isEmpty()),
                         Optional.of(config.persistence())
                                 .filter(mode -> mode != Persistence.Mode.NONE)
                                 .map(mode -> new PersistentCache(
@@ -147,8 +141,8 @@ public final class CacheComponent implements Component<CacheConfig> {
         LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
         node.offer(CacheClient.class, client);
         node.access().onChange(server.cluster()::pollSoon);
-        LeaderHandover handover = new LeaderHandover(node);
-        server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop, handover));
+
+        server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));
         CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,

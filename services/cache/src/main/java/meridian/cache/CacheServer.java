@@ -39,7 +39,12 @@ final class CacheServer implements AutoCloseable {
                 CacheThreads threads, Listener listener, CacheCluster.Around around, List<Cache> caches);
     }
 
-    private CacheServer(
+    /**
+     * Starts listening.
+     *
+     * @param rules creates the access rules with the control thread
+     */
+    CacheServer(
             CacheConfig config,
             LibraryStore libraries,
             Environment ports,
@@ -78,24 +83,9 @@ final class CacheServer implements AutoCloseable {
         });
     }
 
-    /**
-     * Starts listening.
-     *
-     * @param rules creates the access rules with the control thread
-     */
-    static CacheServer start(
-            CacheConfig config,
-            LibraryStore libraries,
-            Environment ports,
-            Function<Sockets, Listener> listen,
-            Function<EventLoop, AccessRules> rules,
-            Spreading spreading) {
-        return new CacheServer(config, libraries, ports, listen, rules, spreading);
-    }
-
-    /** As above, for a standalone cache without authentication. */
+    /** Starts a standalone cache without authentication. */
     static CacheServer start(CacheConfig config, Environment ports) {
-        return start(
+        return new CacheServer(
                 config,
                 LibraryStore.inMemory(),
                 ports,

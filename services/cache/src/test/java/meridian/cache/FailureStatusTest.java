@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import meridian.base.NodeId;
 import meridian.component.Component;
@@ -140,6 +141,38 @@ class FailureStatusTest {
                 proceed.release();
             }
             assertThat(nodes.request(stuck, "mget", "a", "b")).isEqualTo("[$1, $2]");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_primary_that_only_the_leader_cannot_reach_stops_before_it_is_replaced() {
+        Observed cache = new Observed(new ConcurrentHashMap<>());
+        try (CacheNodes nodes = new CacheNodes(TestCluster.start(3, cache))) {
+            assertThat(nodes.request(0, "set", "k", "v")).isEqualTo("+OK");
+            await(":2", () -> nodes.request(0, "wait", "2", "1000"));
+            IntFunction<NodeId> id =
+                    node -> nodes.cluster().node(node % 3).links().self();
+            IntPredicate serves = node -> Objects.requireNonNull(cache.servers.get(id.apply(node)))
+                            .cluster()
+                            .owned()
+                    == 1;
+            int primary = IntStream.range(0, 3).filter(serves).findAny().orElseThrow();
+            int leader = (primary + 1) % 3;
+            nodes.cluster()
+                    .node(leader)
+                    .store()
+                    .transferLeadership(id.apply(leader))
+                    .join();
+            await(
+                    Role.LEADER,
+                    () -> nodes.cluster().node(leader).store().group().role());
+
+            nodes.cluster().cut(primary, leader);
+
+            await(true, () -> serves.test(primary + 1) || serves.test(primary + 2));
+            assertThat(serves.test(primary)).isFalse();
+            assertThat(nodes.request(leader, "get", "k")).isEqualTo("$v");
         }
     }
 

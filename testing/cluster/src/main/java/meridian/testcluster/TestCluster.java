@@ -218,6 +218,11 @@ public final class TestCluster implements AutoCloseable {
         awaitLeaderAmong(other -> other != node);
     }
 
+    /** Drops all traffic between two nodes, which both still reach the others. */
+    public void cut(int node, int other) {
+        shape(node, other, LinkShape.severed());
+    }
+
     /** Simulates a round-trip time between the node and all others, until {@link #heal}. */
     public void delay(int node, Duration roundTrip) {
         shape(node, LinkShape.delayed(roundTrip.dividedBy(2), Duration.ZERO));
@@ -231,10 +236,14 @@ public final class TestCluster implements AutoCloseable {
     private void shape(int node, LinkShape shape) {
         for (int other : running.keySet()) {
             if (other != node) {
-                node(node).use(NettyTransport.class).shape(id(other), shape);
-                node(other).use(NettyTransport.class).shape(id(node), shape);
+                shape(node, other, shape);
             }
         }
+    }
+
+    private void shape(int node, int other, LinkShape shape) {
+        node(node).use(NettyTransport.class).shape(id(other), shape);
+        node(other).use(NettyTransport.class).shape(id(node), shape);
     }
 
     private NodeId id(int node) {

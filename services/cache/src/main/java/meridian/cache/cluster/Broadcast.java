@@ -25,15 +25,15 @@ final class Broadcast {
 
     private final Transport links;
     private final EventLoop loop;
-    private final ShardController placement;
+    private final ShardAgent agent;
     private final ShardRole first;
     private final Map<NodeId, Long> unconfirmed = new ConcurrentHashMap<>();
 
     /** @param loop of the first shard */
-    Broadcast(Transport links, EventLoop loop, ShardController placement, ShardRole first) {
+    Broadcast(Transport links, EventLoop loop, ShardAgent agent, ShardRole first) {
         this.links = links;
         this.loop = loop;
-        this.placement = placement;
+        this.agent = agent;
         this.first = first;
     }
 
@@ -43,7 +43,7 @@ final class Broadcast {
 
     /** @param shard whose own subscribers have it already */
     void publish(int shard, byte[] channel, byte[] text) {
-        List<NodeId> nodes = placement.subscribersElsewhere();
+        List<NodeId> nodes = agent.subscribersElsewhere();
         if (shard != 0) {
             first.primary().ifPresent(nodes::add);
         }

@@ -10,13 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
-import meridian.base.Encryption;
-import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.AccessRules;
@@ -30,14 +27,11 @@ import meridian.cache.persistence.PersistentCache;
 import meridian.cache.persistence.SnapshotFile;
 import meridian.cache.region.RegionSync;
 import meridian.cache.region.Regions;
-import meridian.cluster.Cluster;
-import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
 import meridian.component.ResourceImpact;
-import meridian.net.Transport;
 import meridian.server.Tasks;
-import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /** The cache's shards and their primaries. Shared by all of the cache's threads. */
@@ -72,7 +66,7 @@ public final class CacheCluster {
 
     private record Shards(
             Mode mode,
-            ShardController placement,
+            ShardAgent agent,
             ForwardingProxy relay,
             List<ShardRole> shards,
             Runnable save,
@@ -103,17 +97,7 @@ public final class CacheCluster {
      *
      * @param ready whether users and roles are known; no client is served before
      */
-    public record Surroundings(
-            Store store,
-            SystemState state,
-            Cluster cluster,
-            Transport links,
-            Environment ports,
-            Encryption encryption,
-            Path folder,
-            CacheThreads threads,
-            BooleanSupplier ready,
-            Supplier<Optional<String>> diskRefusal) {}
+    public record Surroundings(NodeContext context, Path folder, CacheThreads threads, BooleanSupplier ready) {}
 
     /**
      * Placement settings.
@@ -156,29 +140,29 @@ public final class CacheCluster {
             Around around, List<Cache> caches, Layout layout, Surroundings node, Optional<PersistentCache> persistent) {
         CacheThreads threads = node.threads();
         PollTimer timer = new PollTimer(threads.control());
-        ForwardingProxy relay = new ForwardingProxy(node.links(), threads, caches, around);
+        ForwardingProxy relay = new ForwardingProxy(node.context().links(), threads, caches, around);
         Roles roles = persistent
                 .map(each -> persistentRoles(each, node, relay))
                 .orElseGet(() -> inMemoryRoles(caches, layout, node, relay));
         List<ShardRole> shards = roles.shards;
-        ShardController placement = new ShardController(node, layout, shards, timer);
-        Broadcast broadcast = new Broadcast(node.links(), threads.of(0), placement, shards.getFirst());
+        ShardAgent agent = new ShardAgent(node, layout, shards, timer);
+        Broadcast broadcast = new Broadcast(node.context().links(), threads.of(0), agent, shards.getFirst());
         Map<EventLoop, DurableKeys> durable = new HashMap<>();
         for (int i = 0; i < caches.size(); i++) {
             int shard = i;
-            caches.get(i).know(new Known(placement, node.links().self().name(), i));
+            caches.get(i).know(new Known(agent, node.context().links().self().name(), i));
             caches.get(i).broadcast((channel, text) -> broadcast.publish(shard, channel, text));
             if (!layout.durable().isEmpty()) {
                 DurableKeys keys = durable.computeIfAbsent(
                         threads.of(i),
                         loop -> new DurableKeys(
                                 layout.durable(),
-                                node.state(),
+                                node.context().state(),
                                 caches.get(shard).commands(),
                                 around.rules(),
-                                node.ports(),
+                                node.context().ports(),
                                 loop,
-                                node.diskRefusal()));
+                                node.context().diskAlarm()::refusal));
                 caches.get(i).delegate(keys);
             }
         }
@@ -191,15 +175,16 @@ public final class CacheCluster {
                 caches,
                 new Shards(
                         layout.mode(),
-                        placement,
+                        agent,
                         relay,
                         shards,
                         roles.save,
                         Optional.ofNullable(durable.get(threads.of(0))),
-                        new CacheImpact(node.cluster(), placement, layout, persistent),
+                        new CacheImpact(agent, layout, persistent),
                         persistent.map(each ->
                                 each.backupSource(shard -> shards.get(shard).primary()))));
-        placement.start(cacheCluster::use);
+        agent.start(cacheCluster::use);
+        cacheCluster.firstUse.thenRun(new ShardController(node.context(), layout, agent)::start);
         if (layout.startsAtOnce() || caches.size() > 1 || persistent.isPresent()) {
             cacheCluster.use();
         }
@@ -212,7 +197,7 @@ public final class CacheCluster {
         return new Roles(
                 IntStream.range(0, cache.shards().size())
                         .<ShardRole>mapToObj(i -> new PersistentRole(
-                                i, cache.shards().get(i), node.links().self(), relay))
+                                i, cache.shards().get(i), node.context().links().self(), relay))
                         .toList(),
                 cache::close);
     }
@@ -221,17 +206,22 @@ public final class CacheCluster {
         List<LocalShard> shards = new ArrayList<>();
         for (int i = 0; i < caches.size(); i++) {
             shards.add(new LocalShard(
-                    i, caches.get(i), layout, node.links(), node.threads().of(i), relay));
+                    i,
+                    caches.get(i),
+                    layout,
+                    node.context().links(),
+                    node.threads().of(i),
+                    relay));
         }
         List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
-        node.links().serve(RegionSync.SERVICE, (from, message) -> {
+        node.context().links().serve(RegionSync.SERVICE, (from, message) -> {
             ByteReader in = new ByteReader(message);
             int shard = in.number();
             return Tasks.supply(
                     () -> shards.get(shard).receive(from, in), node.threads().of(shard));
         });
         ReplicationReceiver.serve(
-                node.links(),
+                node.context().links(),
                 node.threads(),
                 shards.stream().map(LocalShard::follower).toList());
         return new Roles(
@@ -261,15 +251,15 @@ public final class CacheCluster {
         for (int i = 0; i < shards.size() && ageMax.isPositive(); i++) {
             LocalShard shard = shards.get(i);
             files.add(new SnapshotFile(
-                    node.ports().disk(),
-                    node.encryption(),
+                    node.context().ports().disk(),
+                    node.context().encryption(),
                     node.folder().resolve("shard-" + i + "-of-" + shards.size())));
             // With the lowest term, so that any node that kept running wins. Among snapshots the newest wins.
             files.getLast()
                     .load(shard.cache(), ageMax)
                     .ifPresent(written -> shard.follower().inherit(1, written));
         }
-        node.ports().disk().delete(node.folder());
+        node.context().ports().disk().delete(node.folder());
         return files;
     }
 
@@ -297,15 +287,15 @@ public final class CacheCluster {
     }
 
     /** The topology as reported to clients. */
-    private record Known(ShardController placement, String self, int shard) implements Topology {
+    private record Known(ShardAgent agent, String self, int shard) implements Topology {
         @Override
         public int shards() {
-            return placement.map().shards().size();
+            return agent.map().shards().size();
         }
 
         @Override
         public List<Part> parts() {
-            ShardMap map = placement.map();
+            ShardMap map = agent.map();
             return IntStream.range(0, shards())
                     .filter(i -> map.places().containsKey(map.shards().get(i).owner()))
                     .mapToObj(i -> new Part(
@@ -337,7 +327,7 @@ public final class CacheCluster {
                     .forEach(shard -> threads.run(shard, () -> Revocation.apply(caches.get(shard))));
         }
         if (cluster != null) {
-            cluster.placement.poll();
+            cluster.agent.poll();
         }
         // A shard is skipped until its thread has run the previous poll.
         for (int i = 0; i < caches.size(); i++) {
@@ -353,14 +343,14 @@ public final class CacheCluster {
             cache.settings().share(caches.size());
             cache.expireSome();
         } else {
-            cluster.placement.tick(shard);
+            cluster.agent.tick(shard);
             cluster.durable.filter(_ -> shard == 0 && isHere(0)).ifPresent(DurableKeys::removeExpired);
         }
     }
 
     /** For any thread. */
     public Health health() {
-        return cluster == null ? Health.READY : cluster.placement.health();
+        return cluster == null ? Health.READY : cluster.agent.health();
     }
 
     /** See {@link ShardRole#mayHaveLostWrites}. */
@@ -370,7 +360,7 @@ public final class CacheCluster {
 
     /** How many shards have their primary or a replica on a node, and could be elsewhere. For any thread. */
     public long movableShards(NodeId node) {
-        return cluster == null ? 0 : cluster.placement.movableShards(node);
+        return cluster == null ? 0 : cluster.agent.movableShards(node);
     }
 
     /** @param reason empty if it is ready */
@@ -397,7 +387,7 @@ public final class CacheCluster {
         if (cluster == null || isHere(shard)) {
             return Optional.empty();
         }
-        ShardMap map = cluster.placement.map();
+        ShardMap map = cluster.agent.map();
         return primary(shard)
                 .map(NodeId::name)
                 .filter(map.places()::containsKey)

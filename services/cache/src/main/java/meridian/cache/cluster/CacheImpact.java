@@ -1,6 +1,5 @@
 package meridian.cache.cluster;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +12,6 @@ import meridian.base.NodeId;
 import meridian.cache.cluster.ShardMap.Holding;
 import meridian.cache.persistence.PersistentCache;
 import meridian.cache.region.Regions;
-import meridian.cluster.Cluster;
-import meridian.cluster.Rpc;
 import meridian.component.Impact;
 import meridian.component.Impact.Loss;
 import meridian.component.RegionFailure;
@@ -22,28 +19,21 @@ import meridian.component.ResourceImpact;
 
 /** The impact of a region's failure on the cache. */
 final class CacheImpact {
-    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
     private static final Impact ASYNCHRONOUS = Impact.loses(Loss.RECENT_WRITES, "replication is asynchronous");
 
-    private final ShardController placement;
+    private final ShardAgent agent;
     private final CacheCluster.Layout layout;
     private final Optional<PersistentCache> persistent;
-    private final Rpc<Boolean, Holding[]> holdings;
 
-    CacheImpact(
-            Cluster cluster,
-            ShardController placement,
-            CacheCluster.Layout layout,
-            Optional<PersistentCache> persistent) {
-        this.placement = placement;
+    CacheImpact(ShardAgent agent, CacheCluster.Layout layout, Optional<PersistentCache> persistent) {
+        this.agent = agent;
         this.layout = layout;
         this.persistent = persistent;
-        this.holdings =
-                cluster.rpc(Rpc.Spec.of("cache-holdings", Boolean.class, Holding[].class), _ -> placement.holdings());
     }
 
     List<ResourceImpact> survey() {
-        ShardView view = placement.view();
+        ShardView view = agent.view();
         List<ResourceImpact> all = new ArrayList<>();
         all.add(resource(
                 "cache", layout.regions().areApart() ? failure -> regional(view, failure) : global(view.map())));
@@ -58,7 +48,7 @@ final class CacheImpact {
     }
 
     private Function<RegionFailure, Impact> global(ShardMap map) {
-        Map<NodeId, Holding[]> held = holdings.callAll(true, TIMEOUT).join();
+        Map<NodeId, List<Holding>> held = agent.holdings();
         List<Function<RegionFailure, Impact>> shards = IntStream.range(
                         0, map.shards().size())
                 .mapToObj(i -> shard(i, map.shards().get(i), held))
@@ -67,10 +57,11 @@ final class CacheImpact {
                 .and(failure.needs(ResourceImpact.DEFAULT_SPACE));
     }
 
-    private Function<RegionFailure, Impact> shard(int index, ShardMap.Shard shard, Map<NodeId, Holding[]> held) {
+    private Function<RegionFailure, Impact> shard(int index, ShardMap.Shard shard, Map<NodeId, List<Holding>> held) {
         List<String> ready = held.entrySet().stream()
                 .filter(each -> shard.isOn(each.getKey().name()))
-                .filter(each -> each.getValue()[index].whole() && each.getValue()[index].term() == shard.term())
+                .filter(each -> each.getValue().get(index).whole()
+                        && each.getValue().get(index).term() == shard.term())
                 .map(each -> each.getKey().name())
                 .toList();
         List<String> silent = Stream.concat(shard.ownerIfAny().stream(), shard.replicas().stream())

@@ -35,7 +35,7 @@ public final class CacheThreads implements AutoCloseable {
         return loops.get(shard % loops.size());
     }
 
-    /** Runs the {@link ShardController}. It is a separate thread if there are several loops, so that it can stop the others while one is stuck. */
+    /** Runs the {@link ShardAgent}. It is a separate thread if there are several loops, so that it can stop the others while one is stuck. */
     public EventLoop control() {
         return control;
     }

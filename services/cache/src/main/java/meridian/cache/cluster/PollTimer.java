@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Polls ten times a second while the cache is active, and twice a second while it is idle. */
 final class PollTimer {
     static final Duration IDLE_INTERVAL = Duration.ofMillis(500);
-    private static final Duration INTERVAL = Duration.ofMillis(100);
+    static final Duration INTERVAL = Duration.ofMillis(100);
 
     /** After this time the leader's next request is late. */
     static final Duration OVERDUE = IDLE_INTERVAL.plus(INTERVAL);

@@ -1,7 +1,6 @@
 package meridian.cache.cluster;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +10,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.base.ByteReader;
-import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Placement;
@@ -303,43 +300,5 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                         shards.stream().filter(shard -> shard.isOn(node)).count())
                 .max()
                 .orElse(1);
-    }
-
-    // The wire format.
-
-    void write(ByteWriter out) {
-        out.varint(version).varint(places.size());
-        places.forEach((node, place) -> out.text(node).text(place));
-        out.varint(shards.size());
-        for (Shard shard : shards) {
-            out.text(shard.owner()).varint(shard.term()).text(shard.successor());
-            texts(out, shard.replicas());
-        }
-    }
-
-    private static void texts(ByteWriter out, Collection<String> texts) {
-        out.varint(texts.size());
-        texts.forEach(out::text);
-    }
-
-    static ShardMap read(ByteReader in) {
-        long version = in.varint();
-        NavigableMap<String, String> places = new TreeMap<>();
-        for (int left = in.count(); left > 0; left--) {
-            places.put(in.text(), in.text());
-        }
-        List<Shard> shards = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            shards.add(new Shard(in.text(), in.varint(), in.text(), texts(in)));
-        }
-        return new ShardMap(version, places, List.copyOf(shards));
-    }
-
-    private static List<String> texts(ByteReader in) {
-        List<String> texts = new ArrayList<>();
-        for (int left = in.count(); left > 0; left--) {
-            texts.add(in.text());
-        }
-        return List.copyOf(texts);
     }
 }

@@ -8,7 +8,7 @@ import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 
 /**
- * What the {@link ShardController} publishes to the shards' threads. Immutable.
+ * What the {@link ShardAgent} publishes to the shards' threads. Immutable.
  *
  * @param map of this node's region
  * @param otherRegions their maps, by name

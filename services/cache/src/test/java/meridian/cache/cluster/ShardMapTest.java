@@ -13,13 +13,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
-import meridian.base.ByteReader;
-import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cache.cluster.ShardMap.Holding;
 import meridian.cache.cluster.ShardMap.Report;
 import meridian.cache.cluster.ShardMap.Shard;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Rpc;
 import meridian.cluster.Site;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
@@ -157,9 +156,8 @@ class ShardMapTest {
     @Test
     void it_survives_a_round_trip() {
         step(Set.of("n1", "n2", "n3"), Set.of());
-        ByteWriter out = new ByteWriter(16);
-        map.write(out);
-        assertThat(ShardMap.read(new ByteReader(out.toArray()))).isEqualTo(map);
+        Rpc.Codec<ShardMap> codec = Rpc.Codec.json(ShardMap.class);
+        assertThat(codec.decode().apply(codec.encode().apply(map))).isEqualTo(map);
     }
 
     /** n1 and n2 share a zone, and so do n3 and n4. */
