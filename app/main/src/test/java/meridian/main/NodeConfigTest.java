@@ -285,16 +285,16 @@ class NodeConfigTest {
                   clusters: {big: {address: "flink:8081", settings: {a: b}}}
                 query: {workers-max: 66, memory: 8MiB, timeout: 3h, idle-timeout: 4h, cache-size: 9MiB, scratch-size: 11MiB}
                 messaging:
-                  {startup: always, enabled: true, listen: "10.0.0.2:4222", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                  {startup: always, listen: "10.0.0.2:4222", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    advertised-host: nats.test, websocket-origins: ["https://shop.test"], udp: {clients: [10.0.0.0/8]}, memory: 1MiB,
                    connections-max: 2, subscriptions-max: 3, payload-max: 4KiB, pending-max: 5KiB,
                    write-deadline: 6s, ping-interval: 7s, lame-duck: 8s}
                 postgres:
-                  {startup: never, enabled: true, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                  {startup: never, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    binaries: [/opt/pg], user: pg, databases-max: 1, connections-max: 2, lag-max: 3s, failover-timeout: 4s,
                    failback-after: 5s, replace-after: 6s, restart-timeout: 7s}
                 zookeeper:
-                  {startup: always, enabled: true, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
+                  {startup: always, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    memory: 1MiB, connections-max: 2, replace-after: 3s}
                 autoscale:
                   targets-max: 7
