@@ -14,7 +14,7 @@
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-base</artifactId>
+      <artifactId>meridian-server</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>

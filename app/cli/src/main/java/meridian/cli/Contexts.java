@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.base.Disk;
 import meridian.command.Failure;
-import meridian.command.Json;
+import meridian.server.Json;
 
 /** Stored contexts and the current one, which commands use by default: {@code meridian context}. */
 final class Contexts {
@@ -133,6 +133,6 @@ final class Contexts {
 
     private void write(ObjectNode root) {
         disk.createFolders(file().resolveSibling(""));
-        disk.replace(file(), (Json.write(root) + "\n").getBytes(StandardCharsets.UTF_8));
+        disk.replace(file(), (root.toPrettyString() + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

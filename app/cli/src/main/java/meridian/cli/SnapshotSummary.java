@@ -3,9 +3,9 @@ package meridian.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Screen;
+import meridian.server.Json;
 import meridian.store.rocks.SnapshotArchive;
 
 /** Printable summary of a snapshot archive. */

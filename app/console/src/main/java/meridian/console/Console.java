@@ -1,6 +1,5 @@
 package meridian.console;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,6 +26,7 @@ import meridian.console.history.History;
 import meridian.console.history.HistoryPage;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The running console of one node. */
 final class Console implements RunningComponent {
@@ -103,7 +103,7 @@ final class Console implements RunningComponent {
     }
 
     private static AdminResponse places(ConsoleConfig config) {
-        ObjectNode places = JsonNodeFactory.instance.objectNode();
+        ObjectNode places = Json.object();
         config.places()
                 .forEach((region, place) ->
                         places.putArray(region).add(place.latitude()).add(place.longitude()));

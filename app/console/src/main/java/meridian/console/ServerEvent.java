@@ -2,6 +2,7 @@ package meridian.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import meridian.base.Bytes;
+import meridian.server.Json;
 
 /** Server-sent events. */
 public final class ServerEvent {

@@ -2,7 +2,6 @@ package meridian.console;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collections;
@@ -22,6 +21,7 @@ import meridian.component.NodeContext;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.spaces.Spaces;
 import meridian.store.Accounts;
 import meridian.store.Reply;
@@ -63,7 +63,7 @@ final class SessionPage {
     }
 
     AdminResponse logIn(AdminRequest question) {
-        JsonNode login = Json.read(question);
+        JsonNode login = HttpException.requireJson(question);
         String user = login.path("user").asText();
         if (!guard.requiresLogin()) {
             return show(question);
@@ -127,7 +127,7 @@ final class SessionPage {
                 .put("user", requiresLogin ? user : "")
                 .put("accessControl", requiresLogin)
                 .put("root", root);
-        ArrayNode pages = JsonNodeFactory.instance.arrayNode();
+        ArrayNode pages = Json.array();
         may.forEach(pages::add);
         json.set("may", pages);
         return AdminResponse.json(AdminResponse.OK, json);

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.cache.cli.RespClient;
-import meridian.command.Json;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;

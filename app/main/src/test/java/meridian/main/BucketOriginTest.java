@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.command.HttpJson;
-import meridian.command.Json;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;

@@ -1,14 +1,5 @@
 package meridian.cluster;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -20,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.Json;
 import meridian.server.Tasks;
 
 /** A typed call between nodes. Nodes have authenticated each other, so a handler checks no permissions. */
@@ -47,40 +38,10 @@ public final class Rpc<Q, R> {
     }
 
     public record Codec<T>(Function<T, byte[]> encode, Function<byte[], T> decode) {
-        private static final ObjectMapper JSON = new ObjectMapper()
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-                .setAnnotationIntrospector(new SealedTypes());
 
-        /** A sealed interface with {@code @JsonTypeInfo} need not list its subtypes a second time. */
-        private static final class SealedTypes extends JacksonAnnotationIntrospector {
-            @Override
-            public List<NamedType> findSubtypes(Annotated type) {
-                return type.getRawType().isSealed()
-                        ? Stream.of(type.getRawType().getPermittedSubclasses())
-                                .map(NamedType::new)
-                                .toList()
-                        : List.of();
-            }
-        }
-
-        /** A record can get new fields: an older node ignores them, and a newer one finds them zero or null. */
+        /** A field that is added to a record must be nullable, since older nodes do not send it. */
         public static <T> Codec<T> json(Class<T> type) {
-            return new Codec<>(
-                    value -> {
-                        try {
-                            return JSON.writeValueAsBytes(value);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    },
-                    bytes -> {
-                        try {
-                            return JSON.readValue(bytes, type);
-                        } catch (IOException e) {
-                            throw new UncheckedIOException(e);
-                        }
-                    });
+            return new Codec<>(Json::encode, bytes -> Json.decode(bytes, type));
         }
     }
 

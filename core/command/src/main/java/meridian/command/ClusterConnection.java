@@ -29,6 +29,7 @@ import meridian.protocol.OperationRequest;
 import meridian.protocol.OperationsGrpc;
 import meridian.protocol.RunRequest;
 import meridian.protocol.SpacesGrpc;
+import meridian.server.Json;
 
 /** A connection to a cluster, with its gRPC service stubs. */
 public record ClusterConnection(Channel channel, Duration timeout) {

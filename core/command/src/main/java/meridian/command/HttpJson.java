@@ -1,7 +1,6 @@
 package meridian.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import meridian.server.Json;
 
 /**
  * JSON over HTTP to nodes. Uses the JDK's older client, because loading the newer one takes longer than the request.
@@ -23,7 +23,7 @@ public final class HttpJson {
             HttpURLConnection connection = open(url, timeout);
             connection.setRequestProperty("Content-Type", "application/json");
             connection.setDoOutput(true);
-            new ObjectMapper().writeValue(connection.getOutputStream(), body);
+            Json.MAPPER.writeValue(connection.getOutputStream(), body);
             connection.getInputStream().close();
             return true;
         } catch (IOException e) {
@@ -57,7 +57,7 @@ public final class HttpJson {
             }
 
             try (InputStream response = connection.getInputStream()) {
-                return Optional.of(new ObjectMapper().readTree(response));
+                return Optional.of(Json.MAPPER.readTree(response));
             }
         } catch (IOException e) {
             return Optional.empty();

@@ -1,11 +1,11 @@
 package meridian.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.server.Json;
 
 /**
  * A command's output: results go to stdout, diagnostics to stderr.
@@ -38,8 +38,8 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
         return new ProgressBar(err, watched && output == OutputFormat.text);
     }
 
-    public void json(JsonNode json) {
-        print(Json.write(json));
+    public void json(Object value) {
+        print(Json.tree(value).toPrettyString());
     }
 
     /** @param header the titles, separated by spaces */

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import java.util.Base64;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import meridian.server.Json;
 
 /** How keys, values and headers are shown. */
 public final class Text {

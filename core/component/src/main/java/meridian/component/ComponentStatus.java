@@ -1,13 +1,13 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import meridian.server.Json;
 
 /**
  * The status of a component on one node. {@code status}, {@code doctor}, {@code up}, the console and the alerts use nothing else.
@@ -17,7 +17,6 @@ import java.util.stream.Stream;
  * @param details for programs and the component's console page. {@code doctor} prints the field {@code note}, if there is one
  */
 public record ComponentStatus(State state, String summary, List<Problem> problems, JsonNode details) {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** From best to worst. */
     public enum State {
@@ -50,7 +49,7 @@ public record ComponentStatus(State state, String summary, List<Problem> problem
     }
 
     public ComponentStatus(State state, String summary) {
-        this(state, summary, List.of(), JSON.createObjectNode());
+        this(state, summary, List.of(), Json.object());
     }
 
     public ComponentStatus with(Problem problem) {
@@ -62,7 +61,7 @@ public record ComponentStatus(State state, String summary, List<Problem> problem
     }
 
     public ComponentStatus withDetails(Record record) {
-        return new ComponentStatus(state, summary, problems, JSON.valueToTree(record));
+        return new ComponentStatus(state, summary, problems, Json.tree(record));
     }
 
     public ComponentStatus failed(String error) {
@@ -74,7 +73,7 @@ public record ComponentStatus(State state, String summary, List<Problem> problem
     }
 
     public ObjectNode toJson() {
-        ObjectNode json = JSON.createObjectNode()
+        ObjectNode json = Json.object()
                 .put("healthy", isHealthy())
                 .put("state", state.label())
                 .put("summary", summary);

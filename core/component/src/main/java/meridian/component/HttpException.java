@@ -1,13 +1,16 @@
 package meridian.component;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.access.AccessProblem;
+import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.store.NotPermitted;
 import meridian.store.Reply;
 import meridian.store.StoreError;
@@ -32,7 +35,7 @@ public final class HttpException extends RuntimeException {
     }
 
     public AdminResponse response() {
-        return AdminResponse.json(status, JsonNodeFactory.instance.objectNode().put("error", getMessage()));
+        return AdminResponse.json(status, Json.object().put("error", getMessage()));
     }
 
     /** Waits for a store request. */
@@ -108,5 +111,16 @@ public final class HttpException extends RuntimeException {
                 new HttpException(AdminResponse.FORBIDDEN, "This requires " + AccessProblem.OWNERS_SECRET);
             default -> new HttpException(AdminResponse.BAD_REQUEST, "Refused: " + problem);
         };
+    }
+
+    /** Parses the body of a request. An empty body stands for an empty object. */
+    public static JsonNode requireJson(AdminRequest request) {
+        try {
+            return request.body().isEmpty()
+                    ? Json.object()
+                    : Json.read(request.body().array());
+        } catch (IOException _) {
+            throw new HttpException(AdminResponse.BAD_REQUEST, "The request body is not JSON.");
+        }
     }
 }

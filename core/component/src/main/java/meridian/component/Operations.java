@@ -1,10 +1,9 @@
 package meridian.component;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.Map;
@@ -15,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import meridian.access.Caller;
-import meridian.command.ApiCall;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
@@ -36,10 +35,8 @@ public final class Operations {
     /** The text, the parser's buffer, and the strings of the tree and of the handler's record. */
     private static final int BYTES_PER_CHARACTER = 4;
 
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).build())
-            .build());
+    private static final ObjectReader JSON =
+            Json.limitedReader(StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX));
 
     private final Map<String, UserHandler> handlers = new ConcurrentHashMap<>();
     private final Set<String> forUsers = ConcurrentHashMap.newKeySet();
@@ -94,7 +91,7 @@ public final class Operations {
     static <Q> Q parse(String json, Class<Q> type) {
         JsonNode request = parse(json);
         requireValue(request, type, "its body");
-        return ApiCall.JSON.convertValue(request, type);
+        return Json.MAPPER.convertValue(request, type);
     }
 
     private static void requireValue(JsonNode value, Class<?> type, String name) {

@@ -1,10 +1,10 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.server.Json;
 
 /**
  * A problem that {@code meridian doctor} and the console report.
@@ -64,8 +64,7 @@ public record Problem(
     }
 
     public ObjectNode toJson() {
-        ObjectNode json = JsonNodeFactory.instance
-                .objectNode()
+        ObjectNode json = Json.object()
                 .put("severity", severity.label)
                 .put("component", component)
                 .put("title", title)

@@ -17,6 +17,7 @@ import meridian.base.Bytes;
 import meridian.command.ApiCall;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.Kind;
 import meridian.store.GroupControl;
@@ -79,7 +80,7 @@ public final class UserApi {
             if (!takesName || json.length() > NAME_LENGTH_MAX) {
                 request.require("", denialOfComponent(request.user()));
             }
-            return ApiCall.JSON.valueToTree(handler.handle(request, Operations.parse(json, call.request())));
+            return Json.tree(handler.handle(request, Operations.parse(json, call.request())));
         });
         pages.put(
                 "POST /" + call.name(),

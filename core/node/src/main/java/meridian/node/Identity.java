@@ -1,8 +1,6 @@
 package meridian.node;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -10,6 +8,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.server.Json;
 import meridian.server.Refusal;
 
 /**
@@ -22,8 +21,6 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
     /** Version of the data folder layout. */
     private static final int FORMAT = 1;
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     static Optional<Identity> read(Disk disk, Path file) {
         return disk.exists(file) ? Optional.of(parse(disk.read(file), file)) : Optional.empty();
     }
@@ -33,23 +30,19 @@ public record Identity(String cluster, NodeId node, long incarnation, String dat
     }
 
     private String toJson() {
-        try {
-            return JSON.writerWithDefaultPrettyPrinter()
-                            .writeValueAsString(JSON.createObjectNode()
-                                    .put("format", FORMAT)
-                                    .put("dataKeyId", dataKeyId)
-                                    .put("cluster", cluster)
-                                    .put("node", node.name())
-                                    .put("incarnation", HexFormat.of().toHexDigits(incarnation)))
-                    + "\n";
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("an object of texts and numbers always has a JSON form", e);
-        }
+        return Json.object()
+                        .put("format", FORMAT)
+                        .put("dataKeyId", dataKeyId)
+                        .put("cluster", cluster)
+                        .put("node", node.name())
+                        .put("incarnation", HexFormat.of().toHexDigits(incarnation))
+                        .toPrettyString()
+                + "\n";
     }
 
     private static Identity parse(byte[] content, Path file) {
         try {
-            JsonNode json = JSON.readTree(content);
+            JsonNode json = Json.read(content);
             int format = json.path("format").asInt();
             if (format > FORMAT) {
                 throw new Refusal(file + " is of format " + format + ", this version of Meridian supports up to "

@@ -1,7 +1,6 @@
 package meridian.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import meridian.base.NodeId;
@@ -10,10 +9,10 @@ import meridian.net.NettyTransport;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** Lets an operator delay or cut the links to other nodes, to simulate regions and failures. */
 final class LinkPage implements AdminHandler {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long DELAY_MILLIS_MAX = 60_000;
 
     private final NodeConfig.Links config;
@@ -38,7 +37,7 @@ final class LinkPage implements AdminHandler {
             return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are unchanged: links.shaping-allowed is false.");
         }
         try {
-            JsonNode request = JSON.readTree(body);
+            JsonNode request = Json.read(body);
             NodeId to = new NodeId(request.path("to").asText());
             LinkShape shape = new LinkShape(
                     request.has("delayMillis")
@@ -48,8 +47,7 @@ final class LinkPage implements AdminHandler {
                     request.path("cut").asBoolean());
             transport.shape(to, shape);
             return AdminResponse.json(
-                    AdminResponse.OK,
-                    JSON.createObjectNode().put("to", to.name()).put("shape", shape.toString()));
+                    AdminResponse.OK, Json.object().put("to", to.name()).put("shape", shape.toString()));
         } catch (IOException | IllegalArgumentException e) {
             return AdminResponse.text(AdminResponse.BAD_REQUEST, "Not understood: " + e.getMessage());
         }

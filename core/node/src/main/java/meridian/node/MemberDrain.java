@@ -1,7 +1,6 @@
 package meridian.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +15,7 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
 import meridian.component.RunningComponent;
+import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** The part of {@code meridian member remove} that makes all components hand a member's replicas over. */
@@ -44,7 +44,7 @@ public final class MemberDrain {
 
     JsonNode poll(JsonNode request) throws InterruptedException, ExecutionException {
         NodeId member = new NodeId(request.path("node").asText());
-        ObjectNode response = JsonNodeFactory.instance.objectNode();
+        ObjectNode response = Json.object();
         pending(member).forEach(response.putArray("pending")::add);
         return response;
     }

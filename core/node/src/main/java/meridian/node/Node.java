@@ -1,7 +1,6 @@
 package meridian.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -55,6 +54,7 @@ import meridian.server.AdminHandler;
 import meridian.server.CarrierGuard;
 import meridian.server.EventLoops;
 import meridian.server.HttpServer;
+import meridian.server.Json;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
 import meridian.server.PortOwner;
@@ -319,8 +319,7 @@ public final class Node implements AutoCloseable {
     }
 
     private static JsonNode finishUpgrade(ReplicatedStore store) {
-        return JsonNodeFactory.instance
-                .objectNode()
+        return Json.object()
                 .put(
                         "featureLevel",
                         HttpException.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))

@@ -1,6 +1,5 @@
 package meridian.node;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import meridian.component.HealthCheck;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The readiness endpoint: the node is healthy, and no component is starting or has failed. */
 record ReadyPage(HealthCheck check, Supplier<Map<String, ComponentStatus>> statuses) implements AdminHandler {
@@ -26,7 +26,7 @@ record ReadyPage(HealthCheck check, Supplier<Map<String, ComponentStatus>> statu
                         .map(each ->
                                 each.getKey() + " is " + each.getValue().state().label())
                         .findFirst());
-        ObjectNode page = JsonNodeFactory.instance.objectNode().put("ready", error.isEmpty());
+        ObjectNode page = Json.object().put("ready", error.isEmpty());
         error.ifPresent(reason -> page.put("reason", reason));
         return AdminResponse.json(error.isPresent() ? AdminResponse.UNAVAILABLE : AdminResponse.OK, page);
     }

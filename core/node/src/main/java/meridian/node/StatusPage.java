@@ -1,6 +1,5 @@
 package meridian.node;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.security.cert.Certificate;
@@ -23,6 +22,7 @@ import meridian.net.LinkStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
 
@@ -37,7 +37,6 @@ record StatusPage(
         Supplier<Map<String, ComponentStatus>> statuses,
         Disk disk)
         implements NodeReport {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_MILLI = 1e6;
 
     AdminResponse show() {
@@ -68,7 +67,7 @@ record StatusPage(
     public ObjectNode status() {
         Store.StoreStatus now = store.get();
         Replicator.Status group = now.group();
-        ObjectNode page = JSON.createObjectNode();
+        ObjectNode page = Json.object();
         page.put("id", config.node().id().name())
                 .put("region", config.node().region())
                 .put("zone", config.node().zone())
@@ -120,7 +119,7 @@ record StatusPage(
                 .filter(LinkStatus::receivesOnly)
                 .map(LinkStatus::peer)
                 .collect(Collectors.toSet());
-        ObjectNode json = JSON.createObjectNode();
+        ObjectNode json = Json.object();
         liveness.get().stream()
                 .filter(member -> !member.node().equals(config.node().id()))
                 .forEach(member -> json.putObject(member.node().name())
@@ -130,7 +129,7 @@ record StatusPage(
     }
 
     private static ObjectNode describe(Member member) {
-        return JSON.createObjectNode()
+        return Json.object()
                 .put("id", member.node().name())
                 .put("peer", member.peer().toString())
                 .put("client", member.client())
@@ -139,7 +138,7 @@ record StatusPage(
     }
 
     private static ObjectNode describe(LinkStatus link) {
-        ObjectNode json = JSON.createObjectNode()
+        ObjectNode json = Json.object()
                 .put("peer", link.peer().name())
                 .put("connected", link.connected())
                 .put("cut", link.shape().cut())

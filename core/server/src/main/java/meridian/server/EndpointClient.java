@@ -2,7 +2,6 @@ package meridian.server;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A blocking JSON client of an {@link HttpEndpoint}. It follows no redirects, and starts no thread before its first request. */
 public final class EndpointClient implements AutoCloseable {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int RESPONSE_BYTES_MAX = 4 << 20;
     private static final int ERROR_LENGTH_MAX = 300;
 
@@ -72,7 +70,7 @@ public final class EndpointClient implements AutoCloseable {
                         .header(
                                 "Content-Type",
                                 method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofByteArray(JSON.writeValueAsBytes(body))),
+                        .method(method, HttpRequest.BodyPublishers.ofByteArray(Json.MAPPER.writeValueAsBytes(body))),
                 timeout);
     }
 
@@ -138,9 +136,9 @@ public final class EndpointClient implements AutoCloseable {
     /** A missing node if the text is not JSON. */
     private static JsonNode parse(String text) {
         try {
-            return JSON.readTree(text);
+            return Json.read(text);
         } catch (JsonProcessingException _) {
-            return JSON.missingNode();
+            return Json.MAPPER.missingNode();
         }
     }
 

@@ -1,16 +1,6 @@
 package meridian.server;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -24,15 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import meridian.base.Bytes;
 
 /** Remote procedure calls between two processes over pipes, with one line of JSON per request and response. */
 public final class PipeRpc {
-    private static final ObjectMapper JSON = new ObjectMapper()
-            .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
-            .registerModule(new SimpleModule()
-                    .addSerializer(Bytes.class, new BytesSerializer())
-                    .addDeserializer(Bytes.class, new BytesDeserializer()));
 
     private final OutputStream out;
     private final AtomicLong ids = new AtomicLong();
@@ -58,7 +42,7 @@ public final class PipeRpc {
     }
 
     public <Q, R> void handle(Method<Q, R> method, Handler<Q, R> handler) {
-        handlers.put(method.name, request -> handler.handle(JSON.convertValue(request, method.request)));
+        handlers.put(method.name, request -> handler.handle(Json.MAPPER.convertValue(request, method.request)));
     }
 
     public <Q> void perform(Method<Q, Boolean> method, Action<Q> action) {
@@ -75,7 +59,7 @@ public final class PipeRpc {
         pending.put(id, response);
         Tasks.run(() -> {
             if (ended
-                    || !write(JSON.createObjectNode()
+                    || !write(Json.object()
                             .put("id", id)
                             .put("method", method.name)
                             .putPOJO("request", request))) {
@@ -83,7 +67,7 @@ public final class PipeRpc {
             }
         });
         return response.whenComplete((_, _) -> pending.remove(id))
-                .thenApply(json -> JSON.convertValue(json, method.response));
+                .thenApply(json -> Json.MAPPER.convertValue(json, method.response));
     }
 
     /** Whether the other process has closed its end. */
@@ -95,7 +79,7 @@ public final class PipeRpc {
     public void serve(InputStream in) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode message = JSON.readTree(line);
+                JsonNode message = Json.read(line);
                 if (message.has("method")) {
                     Tasks.run(() -> write(invoke(message)));
                 } else {
@@ -121,8 +105,7 @@ public final class PipeRpc {
     }
 
     private JsonNode invoke(JsonNode message) {
-        ObjectNode response =
-                JSON.createObjectNode().put("id", message.path("id").asLong());
+        ObjectNode response = Json.object().put("id", message.path("id").asLong());
         try {
             Handler<JsonNode, ?> handler = handlers.get(message.path("method").asText());
             return handler == null
@@ -137,26 +120,12 @@ public final class PipeRpc {
     /** Returns false if the other process has exited. */
     private synchronized boolean write(JsonNode message) {
         try {
-            out.write(JSON.writeValueAsBytes(message));
+            out.write(Json.MAPPER.writeValueAsBytes(message));
             out.write('\n');
             out.flush();
             return true;
         } catch (IOException _) {
             return false;
-        }
-    }
-
-    private static final class BytesSerializer extends JsonSerializer<Bytes> {
-        @Override
-        public void serialize(Bytes value, JsonGenerator json, SerializerProvider provider) throws IOException {
-            json.writeBinary(value.array());
-        }
-    }
-
-    private static final class BytesDeserializer extends JsonDeserializer<Bytes> {
-        @Override
-        public Bytes deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            return Bytes.wrap(json.getBinaryValue());
         }
     }
 }

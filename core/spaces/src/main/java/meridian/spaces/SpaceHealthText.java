@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.command.Json;
 import meridian.component.Formats;
 import meridian.protocol.RegionStatus;
 import meridian.protocol.ReplicaStatus;
 import meridian.protocol.ShardStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
+import meridian.server.Json;
 
 /** Formats a survey, for both commands and the console. */
 public final class SpaceHealthText {

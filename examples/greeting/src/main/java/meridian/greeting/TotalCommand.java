@@ -1,9 +1,9 @@
 package meridian.greeting;
 
 import java.util.concurrent.Callable;
-import meridian.command.Json;
 import meridian.command.Remote;
 import meridian.command.Screen;
+import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;

@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import meridian.base.Bytes;
-import meridian.command.ApiCall;
+import meridian.server.Json;
 
 /** A webhook's receiver, which also responds to queries as Prometheus does. */
 final class Cloud implements AutoCloseable {
@@ -63,7 +63,7 @@ final class Cloud implements AutoCloseable {
         } else if (exchange.getRequestMethod().equals("GET")) {
             respond(exchange, 200, "{'replicas': " + replicas + "}");
         } else {
-            JsonNode change = ApiCall.JSON.readTree(exchange.getRequestBody());
+            JsonNode change = Json.MAPPER.readTree(exchange.getRequestBody());
             changes.add(change);
             replicas = Math.min(quota, change.path("replicas").asInt());
             respond(

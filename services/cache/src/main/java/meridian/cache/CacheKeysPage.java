@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Bytes;
-import meridian.command.Json;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The console's list of keys, with their types, TTLs and sizes. It needs the permissions of SCAN. */
 record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {

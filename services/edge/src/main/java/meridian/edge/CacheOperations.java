@@ -1,7 +1,6 @@
 package meridian.edge;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +19,7 @@ import meridian.edge.purge.Purger;
 import meridian.edge.telemetry.CacheCounters;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** What operators ask of the cache, in JSON: through a node's client and admin ports, or a gateway's admin listener. */
@@ -27,7 +27,6 @@ public final class CacheOperations {
     public static final String PURGE = "edge-purge";
     public static final String CACHED = "edge-cached";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final Rpc.Spec<Query, NodeCache> DESCRIBE = Rpc.Spec.of("edge-cache", Query.class, NodeCache.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int TOP = 20;
@@ -111,7 +110,7 @@ public final class CacheOperations {
                 texts(request, "prefixes"),
                 texts(request, "tags"),
                 request.path("soft").asBoolean());
-        return JSON.valueToTree(purger.purge(purge));
+        return Json.tree(purger.purge(purge));
     }
 
     private static List<String> texts(JsonNode request, String field) {
@@ -132,7 +131,7 @@ public final class CacheOperations {
         if (!url.isEmpty()) {
             Purge.parse(List.of(url), List.of(), List.of(), false);
         }
-        return JSON.valueToTree(Map.of("nodes", caches.apply(new Query(url))));
+        return Json.tree(Map.of("nodes", caches.apply(new Query(url))));
     }
 
     /** The handlers of {@code POST /purge} and {@code GET /cache?url=}. */
@@ -140,7 +139,7 @@ public final class CacheOperations {
         return Map.of(
                 "POST /purge",
                         guard.apply(request ->
-                                respond(() -> purge(JSON.readTree(request.body().array())))),
+                                respond(() -> purge(Json.read(request.body().array())))),
                 "GET /cache",
                         guard.apply(request ->
                                 respond(() -> describe(request.parameter("url").orElse("")))));

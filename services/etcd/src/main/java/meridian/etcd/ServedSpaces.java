@@ -1,6 +1,5 @@
 package meridian.etcd;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
 
@@ -51,8 +51,7 @@ final class ServedSpaces implements Spaces.Listener, RunningComponent {
     private static AdminResponse version() {
         return AdminResponse.json(
                 AdminResponse.OK,
-                JsonNodeFactory.instance
-                        .objectNode()
+                Json.object()
                         .put("etcdserver", Version.ETCD_API)
                         .put("etcdcluster", Version.ETCD_API)
                         .put("meridian", Version.MERIDIAN));

@@ -19,7 +19,6 @@ import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.command.Json;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
@@ -39,6 +38,7 @@ import meridian.s3.SigV4;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.PortConfig;
 
 /** Console endpoints, run with the user's permissions. */

@@ -1,6 +1,5 @@
 package meridian.flow;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +14,6 @@ import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
-import meridian.command.ApiCall;
 import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
@@ -34,6 +32,7 @@ import meridian.pipeline.WorkerPackage;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
+import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Wires up the pipelines on one node, and has a {@link Runner} for each that is or was assigned to it. */
@@ -202,8 +201,7 @@ final class RunningFlow implements RunningComponent {
                 new AdminAuth(node)
                         .forUsers((_, caller) -> AdminResponse.json(
                                 AdminResponse.OK,
-                                ApiCall.JSON.<JsonNode>valueToTree(
-                                        statuses.list(node.access().authorizer(caller))))));
+                                Json.tree(statuses.list(node.access().authorizer(caller))))));
     }
 
     @Override

@@ -64,7 +64,7 @@ final class BrokerApi {
      */
     record Launch(
             String node,
-            String brokers,
+            BrokerMap brokers,
             Map<String, String> settings,
             Map<String, Object> client,
             long diskReserve,

@@ -72,7 +72,7 @@ public final class BrokerMain implements BrokerContext {
     }
 
     void format(Launch launch) {
-        BrokerMap brokers = BrokerMap.parse(launch.brokers());
+        BrokerMap brokers = launch.brokers();
         Broker.format(launch.settings(), brokers, brokers.of(launch.node()));
     }
 
@@ -84,7 +84,7 @@ public final class BrokerMain implements BrokerContext {
         reserve = new DiskReserve(Machine.disk(), folder, launch.diskReserve());
         Broker started = Broker.start(
                 launch.settings(),
-                BrokerMap.parse(launch.brokers()).startingWith(launch.node()),
+                launch.brokers().startingWith(launch.node()),
                 guard,
                 Optional.of(links).filter(_ -> launch.shapingAllowed()));
         broker = started;

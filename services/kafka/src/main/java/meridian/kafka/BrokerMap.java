@@ -1,7 +1,5 @@
 package meridian.kafka;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +23,6 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
     static final int CONTROLLERS_MAX = 5;
 
     private static final int CONTROLLERS_MIN = 3;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
      * @param id Kafka's node id, never reused
@@ -54,22 +51,6 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
 
     static BrokerMap begin(String id) {
         return new BrokerMap(id, false, new TreeMap<>());
-    }
-
-    static BrokerMap parse(String json) {
-        try {
-            return JSON.readValue(json, BrokerMap.class);
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("invalid broker list: " + e.getOriginalMessage(), e);
-        }
-    }
-
-    String toJson() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.cluster.SystemState;
+import meridian.server.Json;
 
 /** Reads and changes the {@link BrokerMap} in the system state. */
 record BrokerRegistry(SystemState state) {
@@ -14,17 +15,17 @@ record BrokerRegistry(SystemState state) {
 
     /** As far as this node has applied it. Empty until Kafka is used. */
     Optional<BrokerMap> read() {
-        return state.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+        return state.get(KEY).map(row -> Json.decode(row.value().array(), BrokerMap.class));
     }
 
     /** @param initial the map to change if none exists yet */
     BrokerMap change(Supplier<BrokerMap> initial, UnaryOperator<BrokerMap> change) {
         return state.transact(txn -> {
             Optional<BrokerMap> before =
-                    txn.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+                    txn.get(KEY).map(row -> Json.decode(row.value().array(), BrokerMap.class));
             BrokerMap after = change.apply(before.orElseGet(initial));
             if (!before.equals(Optional.of(after))) {
-                txn.put(KEY, Bytes.utf8(after.toJson()));
+                txn.put(KEY, Bytes.wrap(Json.encode(after)));
             }
             return after;
         });

@@ -83,7 +83,7 @@ public final class BrokerTraining {
         TransportSecurity security = new TransportSecurity.PlainText();
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 "n1",
-                brokers.toJson(),
+                brokers,
                 BrokerSettings.of(config, brokers, "n1", address.host(), "local", security, Path.of(arguments[0])),
                 BrokerSettings.client(1, internal, security),
                 0,

@@ -1,7 +1,6 @@
 package meridian.kafka;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Collection;
@@ -26,6 +25,7 @@ import meridian.kafka.feed.Feeds;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.store.Reply;
 import meridian.store.Store;
 import org.apache.kafka.clients.admin.Admin;
@@ -143,7 +143,7 @@ final class KafkaPages implements AutoCloseable {
         Collection<TopicDescription> topics =
                 get(kafka.describeTopics(names).allTopicNames()).values();
         Map<String, Long> messages = messages(kafka, topics);
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        ObjectNode page = Json.object();
         ArrayNode rows = page.putArray("topics");
         topics.stream().sorted(Comparator.comparing(TopicDescription::name)).forEach(topic -> {
             ObjectNode row = rows.addObject()
@@ -207,7 +207,7 @@ final class KafkaPages implements AutoCloseable {
                 .toList();
         Map<TopicPartition, Long> begins = offsets(kafka, led, OffsetSpec.earliest());
         Map<TopicPartition, Long> ends = offsets(kafka, led, OffsetSpec.latest());
-        ObjectNode page = JsonNodeFactory.instance.objectNode().put("name", name);
+        ObjectNode page = Json.object().put("name", name);
         ArrayNode partitions = page.putArray("partitions");
         for (TopicPartitionInfo each : topic.partitions()) {
             ObjectNode row = partitions.addObject().put("partition", each.partition());
@@ -258,7 +258,7 @@ final class KafkaPages implements AutoCloseable {
                 .limit(PARTITIONS_MAX)
                 .toList();
         Map<TopicPartition, Long> ends = offsets(kafka, read, OffsetSpec.latest());
-        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        ObjectNode page = Json.object();
         ArrayNode rows = page.putArray("groups");
         for (GroupListing group : groups) {
             ObjectNode row = rows.addObject()
@@ -301,7 +301,7 @@ final class KafkaPages implements AutoCloseable {
         Map<TopicPartition, OffsetAndMetadata> positions =
                 positions(kafka, List.of(name)).getOrDefault(name, Map.of());
         Map<TopicPartition, Long> ends = offsets(kafka, positions.keySet(), OffsetSpec.latest());
-        ObjectNode page = JsonNodeFactory.instance.objectNode().put("name", name);
+        ObjectNode page = Json.object().put("name", name);
         ArrayNode partitions = page.putArray("partitions");
         positions.entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<TopicPartition, OffsetAndMetadata> each) ->

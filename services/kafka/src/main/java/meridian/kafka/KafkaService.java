@@ -233,7 +233,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         rack = Rack.of(node.cluster().self(), node.cluster().members());
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
-                brokers.toJson(),
+                brokers,
                 BrokerSettings.of(config, brokers, place.id(), place.host(), rack, transport, folder),
                 BrokerSettings.client(brokers.of(place.id()).id(), address(), transport),
                 node.diskAlarm().reserve().bytes(),

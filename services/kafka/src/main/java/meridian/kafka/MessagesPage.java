@@ -1,6 +1,5 @@
 package meridian.kafka;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -11,10 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.command.ApiCall;
 import meridian.component.Topics;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The console's view of a topic's newest messages, and of those that follow. */
 record MessagesPage(Topics topics) {
@@ -73,7 +72,7 @@ record MessagesPage(Topics topics) {
         String older = cursor(starts.values().stream());
         return AdminResponse.json(
                 AdminResponse.OK,
-                ApiCall.JSON.<JsonNode>valueToTree(new Response(
+                Json.tree(new Response(
                         kept.values().stream()
                                 .flatMap(Deque::stream)
                                 .sorted(Comparator.comparingLong(Topics.Message::timestamp)

@@ -3,7 +3,10 @@ package meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.UncheckedIOException;
 import java.util.Set;
+import meridian.base.Bytes;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class BrokerMapTest {
@@ -71,8 +74,9 @@ class BrokerMapTest {
     void it_survives_a_round_trip() {
         BrokerMap map = join(join(empty, "n1"), "n2").change("n1", BrokerMap.Entry::withStarted);
 
-        assertThat(BrokerMap.parse(map.toJson())).isEqualTo(map);
-        assertThatThrownBy(() -> BrokerMap.parse("nonsense")).isInstanceOf(IllegalArgumentException.class);
+        assertThat(Json.decode(Json.encode(map), BrokerMap.class)).isEqualTo(map);
+        assertThatThrownBy(() -> Json.decode(Bytes.utf8("nonsense").array(), BrokerMap.class))
+                .isInstanceOf(UncheckedIOException.class);
     }
 
     @Test

@@ -11,10 +11,10 @@ import meridian.analysis.Task;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.command.ApiCall;
-import meridian.command.Json;
 import meridian.files.FilesComponent;
 import meridian.flow.FlowComponent;
 import meridian.kafka.KafkaComponent;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
@@ -68,7 +68,7 @@ final class Analysis implements AutoCloseable {
         String body = Http.post(
                         cluster.port(0, "metrics"),
                         "/api/query/" + call.name(),
-                        ApiCall.JSON.valueToTree(request).toString(),
+                        Json.tree(request).toString(),
                         "X-Meridian-Console",
                         "1",
                         "Authorization",

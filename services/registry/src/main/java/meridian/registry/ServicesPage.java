@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Address;
-import meridian.command.Json;
 import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
 import meridian.registry.catalog.Catalog;
@@ -18,6 +17,7 @@ import meridian.registry.catalog.Ref;
 import meridian.registry.replica.Replica;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The data of the console's page: all services, the failing checks, and the instances of the selected service. */
 record ServicesPage(Replica replica, AccessControl access) implements AdminAuth.Page {

@@ -12,7 +12,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import meridian.command.Json;
+import meridian.server.Json;
 import meridian.testcluster.TestCluster;
 
 /** An HTTP client of the registry. Bodies may use single quotes for JSON's double quotes. */

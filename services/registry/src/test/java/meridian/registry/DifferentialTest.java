@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import meridian.command.Json;
+import meridian.server.Json;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;

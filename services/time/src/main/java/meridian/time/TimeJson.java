@@ -1,6 +1,5 @@
 package meridian.time;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
@@ -8,11 +7,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 
 /** The time status as JSON, for {@code meridian time} and the status page. Unknown values are null. */
 final class TimeJson {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MILLIS_PER_SECOND = 1e3;
 
@@ -20,7 +19,7 @@ final class TimeJson {
 
     static ObjectNode of(TimeStatus status) {
         Now now = status.now();
-        ObjectNode page = JSON.createObjectNode()
+        ObjectNode page = Json.object()
                 .put("state", word(now.state()))
                 .put("reason", status.reason())
                 .put("time", Instant.ofEpochSecond(0, now.time()).toString())
@@ -38,7 +37,7 @@ final class TimeJson {
 
     /** The points for {@code meridian time plot}: time, offset, and the bound if known, in seconds. */
     static ObjectNode of(List<TimePoint> history) {
-        ObjectNode page = JSON.createObjectNode();
+        ObjectNode page = Json.object();
         ArrayNode points = page.putArray("points");
         for (TimePoint point : history) {
             ArrayNode row = points.addArray()
@@ -50,7 +49,7 @@ final class TimeJson {
     }
 
     private static ObjectNode of(TimeStatus.SourceStatus source) {
-        return JSON.createObjectNode()
+        return Json.object()
                 .put("server", source.server())
                 .put("mark", word(source.mark()))
                 .put("stratum", source.stratum())
@@ -66,7 +65,7 @@ final class TimeJson {
     }
 
     private static ObjectNode of(TimeStatus.PeerStatus peer) {
-        return JSON.createObjectNode()
+        return Json.object()
                 .put("node", peer.node().name())
                 .put("offsetSeconds", seconds(peer.offset()))
                 .put("boundSeconds", seconds(peer.bound()))
@@ -74,7 +73,7 @@ final class TimeJson {
     }
 
     private static ObjectNode of(TimeStatus.PtpStatus ptp) {
-        return JSON.createObjectNode()
+        return Json.object()
                 .put("interface", ptp.card())
                 .put("state", ptp.state())
                 .put("port", ptp.identity())
@@ -84,7 +83,7 @@ final class TimeJson {
     }
 
     private static ObjectNode of(TimeStatus.ServerCounts served) {
-        return JSON.createObjectNode()
+        return Json.object()
                 .put("listen", served.listen().toString())
                 .put("answered", served.responded())
                 .put("refused", served.refused())

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.util.List;
 import meridian.base.NodeId;
-import meridian.command.Json;
 import meridian.component.Problem;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class TimeOverviewTest {

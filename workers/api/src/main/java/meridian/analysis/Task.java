@@ -1,16 +1,9 @@
 package meridian.analysis;
 
-import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 
 /** The work of a query worker. Its result is a file. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "task")
-@JsonSubTypes({
-    @JsonSubTypes.Type(Task.Query.class),
-    @JsonSubTypes.Type(Task.Profile.class),
-    @JsonSubTypes.Type(Task.Train.class),
-    @JsonSubTypes.Type(Task.Import.class)
-})
 public sealed interface Task {
     /** @param rowsMax of the format {@code TABLE} */
     record Query(String sql, ResultFormat format, int rowsMax) implements Task {}

@@ -1,6 +1,5 @@
 package meridian.model;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,6 +14,7 @@ import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 import meridian.analysis.ModelCard;
 import meridian.base.Bytes;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.tribuo.Model;
@@ -25,7 +25,6 @@ public final class ModelFile {
     private static final String SCHEMA = "schema.json";
     private static final String TRIBUO = "model.tribuo";
     private static final String ONNX = "model.onnx";
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private ModelFile() {}
 
@@ -34,7 +33,7 @@ public final class ModelFile {
             if (zip.getNextEntry().getName().equals(ONNX)) {
                 return OnnxModel.open(zip.readAllBytes());
             }
-            TribuoModel.Schema schema = JSON.readValue(zip.readAllBytes(), TribuoModel.Schema.class);
+            TribuoModel.Schema schema = Json.MAPPER.readValue(zip.readAllBytes(), TribuoModel.Schema.class);
             zip.getNextEntry();
             return new TribuoModel<>(schema, Model.deserializeFromStream(zip));
         } catch (IOException e) {
@@ -58,7 +57,7 @@ public final class ModelFile {
     static Bytes write(TribuoModel<?> model) {
         try {
             return zip(List.of(
-                    Map.entry(SCHEMA, JSON.writeValueAsBytes(model.schema)),
+                    Map.entry(SCHEMA, Json.MAPPER.writeValueAsBytes(model.schema)),
                     Map.entry(TRIBUO, model.model.serialize().toByteArray())));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

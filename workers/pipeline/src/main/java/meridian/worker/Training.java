@@ -1,6 +1,5 @@
 package meridian.worker;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
+import meridian.server.Json;
 import meridian.server.PipeRpc;
 import meridian.worker.common.Folders;
 import meridian.worker.common.KafkaClients;
@@ -38,8 +38,7 @@ public final class Training {
     private Training() {}
 
     public static void main(String[] arguments) throws Exception {
-        ObjectMapper json = new ObjectMapper();
-        json.readValue(json.writeValueAsBytes(WorkerMain.check(PIPELINE)), Plan.class);
+        Json.MAPPER.readValue(Json.encode(WorkerMain.check(PIPELINE)), Plan.class);
         WorkerMain.preview(
                 new WorkerApi.PreviewRequest(
                         PIPELINE,

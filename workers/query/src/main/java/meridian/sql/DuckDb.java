@@ -1,8 +1,5 @@
 package meridian.sql;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -27,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An instance of DuckDB in memory. Methods throw {@link SqlError}. */
 final class DuckDb implements AutoCloseable {
-    static final ObjectMapper JSON =
-            new ObjectMapper().setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE);
 
     private static final int TABLE_CHARACTERS_MAX = 8 << 20;
     private static final int CELL_LENGTH_MAX = 4096;

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.analysis.ResultTable;
+import meridian.server.Json;
 
 /** Conditions that all rows of a source must meet. They only save fetching data; the query still applies them. */
 record Filter(String alias, List<JsonNode> conditions) {
@@ -65,8 +66,7 @@ record Filter(String alias, List<JsonNode> conditions) {
 
     /** The lower bound of a timestamp in Unix milliseconds, or 0. */
     long lowerBound(DuckDb database, String column) {
-        List<JsonNode> names =
-                List.of(DuckDb.JSON.valueToTree(List.of(column)), DuckDb.JSON.valueToTree(List.of(alias, column)));
+        List<JsonNode> names = List.of(Json.tree(List.of(column)), Json.tree(List.of(alias, column)));
         return conditions.stream()
                 .filter(each -> each.path("type").asText().startsWith("COMPARE_GREATERTHAN")
                         && names.contains(each.path("left").path("column_names")))

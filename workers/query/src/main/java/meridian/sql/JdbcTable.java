@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import meridian.base.Spelling;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Database;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ final class JdbcTable {
         for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
             columns.put(rows.getMetaData().getColumnLabel(i), typeOf(rows.getMetaData(), i));
         }
-        try (JsonGenerator out = DuckDb.JSON.createGenerator(Files.newOutputStream(file))) {
+        try (JsonGenerator out = Json.MAPPER.createGenerator(Files.newOutputStream(file))) {
             while (rows.next()) {
                 out.writeStartObject();
                 int index = 0;

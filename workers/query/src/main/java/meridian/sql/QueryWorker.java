@@ -17,6 +17,7 @@ import meridian.analysis.QueryWorkerApi;
 import meridian.analysis.Task;
 import meridian.model.ModelFile;
 import meridian.model.ModelSearch;
+import meridian.server.Json;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -80,13 +81,13 @@ public final class QueryWorker {
         switch (task) {
             case Task.Query query
             when query.format() == Task.ResultFormat.TABLE ->
-                DuckDb.JSON.writeValue(
+                Json.MAPPER.writeValue(
                         result.toFile(),
                         session.run(query.sql(), table -> session.database.table(table, query.rowsMax())));
             case Task.Query query ->
                 Files.move(session.run(query.sql(), table -> session.copy(table, query.format())), result);
             case Task.Profile profile ->
-                DuckDb.JSON.writeValue(
+                Json.MAPPER.writeValue(
                         result.toFile(), session.run(profile.sql(), new Profiler(session.database, context)::profile));
             case Task.Train train -> {
                 Path data = session.run(
@@ -108,6 +109,6 @@ public final class QueryWorker {
 
     private static void save(ModelSearch.Trained model, TaskContext context) throws IOException {
         Files.write(context.output(QueryWorkerApi.MODEL_FILE), model.file().array());
-        DuckDb.JSON.writeValue(context.output(QueryWorkerApi.RESULT).toFile(), model.card());
+        Json.MAPPER.writeValue(context.output(QueryWorkerApi.RESULT).toFile(), model.card());
     }
 }

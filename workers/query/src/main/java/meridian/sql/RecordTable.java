@@ -22,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.analysis.QueryWorkerApi;
+import meridian.server.Json;
 
 /**
  * Messages or keys as a table. The fields of values that are JSON objects become columns. DuckDB's own detection would fail
@@ -105,7 +106,7 @@ final class RecordTable {
     }
 
     private void scan(Path file) {
-        try (JsonParser lines = DuckDb.JSON.createParser(file.toFile())) {
+        try (JsonParser lines = Json.MAPPER.createParser(file.toFile())) {
             for (JsonToken token = lines.nextToken(); token != null; token = lines.nextToken()) {
                 if (token == JsonToken.VALUE_STRING
                         && lines.getParsingContext().getNestingDepth() == 1
@@ -120,7 +121,7 @@ final class RecordTable {
 
     private void add(String value) {
         try {
-            JsonNode object = value.stripLeading().startsWith("{") ? DuckDb.JSON.readTree(value) : NullNode.instance;
+            JsonNode object = value.stripLeading().startsWith("{") ? Json.read(value) : NullNode.instance;
             for (var property : object.propertyStream().limit(FIELDS_MAX).toList()) {
                 String name = property.getKey().toLowerCase(Locale.ROOT);
                 if (fields.containsKey(name)

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import meridian.base.Bytes;
+import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** An error in a query, which may have a position. */
@@ -31,7 +32,7 @@ final class SqlError extends RuntimeException {
     static SqlError of(SQLException error) {
         String text = String.valueOf(error.getMessage());
         try {
-            JsonNode json = DuckDb.JSON.readTree(text.substring(Math.max(0, text.indexOf("{\"exception_type\""))));
+            JsonNode json = Json.read(text.substring(Math.max(0, text.indexOf("{\"exception_type\""))));
             String type = json.path("exception_type").asText();
             return type.equals("Out of Memory")
                     ? new SqlError("The query exceeded query.memory.", -1)

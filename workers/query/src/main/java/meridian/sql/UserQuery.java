@@ -12,6 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.model.Scorer;
+import meridian.server.Json;
 
 /**
  * A user's SQL, checked by walking the tree of DuckDB's own parser. DuckDB's settings still allow writing to the permitted
@@ -78,7 +79,7 @@ final class UserQuery {
             throw new SqlError("The query contains a NUL character.", -1);
         }
         try {
-            return DuckDb.JSON.readTree(database.texts("SELECT json_serialize_sql(" + DuckDb.literal(sql) + ")")
+            return Json.read(database.texts("SELECT json_serialize_sql(" + DuckDb.literal(sql) + ")")
                     .getFirst());
         } catch (JsonProcessingException _) {
             throw new SqlError("The query is nested too deeply.", -1);

@@ -19,6 +19,7 @@ import meridian.analysis.ResultTable;
 import meridian.analysis.Task;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.server.Json;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 
@@ -88,7 +89,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     ResultTable table(String sql, int rowsMax) throws IOException {
-        return DuckDb.JSON.readValue(
+        return Json.MAPPER.readValue(
                 run(new Task.Query(sql, Task.ResultFormat.TABLE, rowsMax)).toFile(), ResultTable.class);
     }
 
@@ -108,7 +109,7 @@ final class FakeNode implements AutoCloseable {
     ModelCard model(Task task) throws IOException {
         Path result = run(task);
         files.put("m", result.resolveSibling(QueryWorkerApi.MODEL_FILE));
-        return DuckDb.JSON.readValue(result.toFile(), ModelCard.class);
+        return Json.MAPPER.readValue(result.toFile(), ModelCard.class);
     }
 
     @Override

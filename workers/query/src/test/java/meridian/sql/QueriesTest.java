@@ -14,6 +14,7 @@ import meridian.analysis.ColumnProfile;
 import meridian.analysis.QueryWorkerApi;
 import meridian.analysis.ResultTable;
 import meridian.analysis.Task;
+import meridian.server.Json;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,7 +102,7 @@ class QueriesTest {
                                 "{'n':2.5,'N':1,'_key':1,'':0}",
                                 "{broken",
                                 "[1]")
-                        .map(value -> DuckDb.JSON.createObjectNode().put("_value", value.replace('\'', '"')) + "\n")
+                        .map(value -> Json.object().put("_value", value.replace('\'', '"')) + "\n")
                         .collect(Collectors.joining()));
         assertThat(node.rows("select n, hour(seen), t.user.id from 'topic://t' t"))
                 .containsExactly("1.0 0 7", "2.5 null null", "null null null", "null null null");
@@ -109,12 +110,12 @@ class QueriesTest {
 
     @Test
     void one_record_does_not_hide_the_fields_of_others() throws IOException {
-        ObjectNode wide = DuckDb.JSON.createObjectNode().put("N", 5);
+        ObjectNode wide = Json.object().put("N", 5);
         IntStream.range(0, 3000).forEach(i -> wide.put("k" + i, i));
         node.put(
                 "topic://t",
                 Stream.of(wide.toString(), "{\"n\":1,\"x/~*\":2}")
-                        .map(value -> DuckDb.JSON.createObjectNode().put("_value", value) + "\n")
+                        .map(value -> Json.object().put("_value", value) + "\n")
                         .collect(Collectors.joining()));
         assertThat(node.rows("select sum(n), sum(\"x/~*\") from 'topic://t'")).containsExactly("6 2");
     }
@@ -158,7 +159,7 @@ class QueriesTest {
 
     @Test
     void a_profile_has_nulls_histograms_and_outliers() throws IOException {
-        ColumnProfile[] columns = DuckDb.JSON.readValue(
+        ColumnProfile[] columns = Json.MAPPER.readValue(
                 node.run(
                                 new Task.Profile(
                                         "select n, if(n < 4, 'low', 'high'), date '2026-01-01' + n, null::double, 1.5, [n] from unnest([0, 1, 2, 3, 3, 4, 99, null]) t(n)"))

@@ -15,6 +15,7 @@ import meridian.command.Failure;
 import meridian.component.application.ApplyContext;
 import meridian.component.application.FileSection;
 import meridian.component.application.ResourceType;
+import meridian.server.Json;
 import meridian.server.config.YamlTree;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ResourceChange<S>(ResourceType<S> type, String name, Optional<S> current, Optional<S> wanted) {
     private static final Duration VISIBLE_TIMEOUT = Duration.ofMinutes(1);
-    private static final ObjectMapper JSON = new ObjectMapper()
+    private static final ObjectMapper JSON = Json.MAPPER
+            .copy()
             .setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
             .setDefaultPropertyInclusion(
                     JsonInclude.Value.construct(JsonInclude.Include.NON_EMPTY, JsonInclude.Include.ALWAYS));

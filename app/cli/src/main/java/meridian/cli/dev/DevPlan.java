@@ -12,10 +12,10 @@ import java.util.function.Function;
 import meridian.base.Address;
 import meridian.cli.local.Installation;
 import meridian.cli.local.NodeFile;
-import meridian.command.Json;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.PortSpec;
+import meridian.server.Json;
 
 /**
  * What a development node serves, and where.

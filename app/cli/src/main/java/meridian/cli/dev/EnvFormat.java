@@ -3,7 +3,7 @@ package meridian.cli.dev;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.stream.Collectors;
-import meridian.command.Json;
+import meridian.server.Json;
 
 /** How environment variables are printed. */
 enum EnvFormat {

@@ -30,8 +30,8 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.cli.certificate.Authority;
 import meridian.command.Failure;
-import meridian.command.Json;
 import meridian.raft.Failures;
+import meridian.server.Json;
 
 /**
  * A TLS server for one join. A request is the token's secret, a length byte and a public key; the response is JSON. A

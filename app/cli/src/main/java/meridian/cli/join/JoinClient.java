@@ -18,7 +18,7 @@ import meridian.base.Address;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.command.Failure;
-import meridian.command.Json;
+import meridian.server.Json;
 
 /** The requests to an {@link Invitation}. */
 record JoinClient(JoinToken token) {

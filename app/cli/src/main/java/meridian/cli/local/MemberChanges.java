@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.command.Json;
 import meridian.command.Screen;
 import meridian.node.MemberDrain;
+import meridian.server.Json;
 
 /** Adds and removes members, for {@code meridian member} and {@code meridian up --nodes}. */
 public record MemberChanges(ClusterConnection cluster, Screen screen) {

@@ -21,7 +21,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.cli.certificate.Authority;
 import meridian.command.Failure;
-import meridian.command.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

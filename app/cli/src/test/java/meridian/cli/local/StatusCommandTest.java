@@ -3,7 +3,7 @@ package meridian.cli.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import meridian.command.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {

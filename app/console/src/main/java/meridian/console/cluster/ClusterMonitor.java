@@ -12,7 +12,7 @@ import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
 import meridian.component.FaultTolerance;
-import meridian.console.Json;
+import meridian.server.Json;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

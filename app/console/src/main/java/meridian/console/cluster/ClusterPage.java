@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import meridian.component.ConsolePage;
 import meridian.component.Problem;
-import meridian.console.Json;
+import meridian.server.Json;
 
 /** The overview page's data as JSON. */
 public final class ClusterPage {

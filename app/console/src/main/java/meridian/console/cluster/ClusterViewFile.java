@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Disk;
-import meridian.console.Json;
+import meridian.server.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class ClusterViewFile {
         view.nodes().forEach(node -> json.withArray("nodes").add(node.toJson()));
         view.events().forEach(event -> json.withArray("events").add(event.toJson()));
         try {
-            disk.replace(file, Json.write(json));
+            disk.replace(file, Json.encode(json));
         } catch (UncheckedIOException e) {
             LOG.warn("Failed to write {}: {}", file, e.toString());
         }

@@ -10,7 +10,7 @@ import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Problem;
-import meridian.console.Json;
+import meridian.server.Json;
 
 /** The overview's table of components. */
 record ComponentRows(ClusterView view, List<Problem> problems, ArrayNode rows) {

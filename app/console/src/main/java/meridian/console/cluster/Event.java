@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.component.ComponentStatus;
-import meridian.console.Json;
+import meridian.server.Json;
 
 /**
  * A cluster event.

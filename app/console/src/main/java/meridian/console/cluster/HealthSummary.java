@@ -8,7 +8,7 @@ import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.Impact;
 import meridian.component.Problem;
-import meridian.console.Json;
+import meridian.server.Json;
 
 /**
  * Overall health, shown at the top of the console.

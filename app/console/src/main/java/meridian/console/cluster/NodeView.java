@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import meridian.component.ComponentStatus;
-import meridian.console.Json;
+import meridian.server.Json;
 
 /**
  * Last known state of a node.

@@ -12,9 +12,9 @@ import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.component.HttpException;
 import meridian.component.NodeReport;
-import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.store.Accounts;
 
 /** Users, roles, tokens and certificates. */

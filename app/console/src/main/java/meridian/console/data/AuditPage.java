@@ -18,10 +18,10 @@ import meridian.access.AuditLog;
 import meridian.base.Disk;
 import meridian.component.HttpException;
 import meridian.component.KeyJson;
-import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /**
  * The merged audit logs of all nodes, newest first. Each node reads a bounded part of its own log; the next page

@@ -19,9 +19,9 @@ import meridian.base.Timestamp;
 import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.component.NodeContext;
-import meridian.console.Json;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.spaces.OpenSpaces;
 import meridian.spaces.Spaces;
 import meridian.store.Accounts;
@@ -221,7 +221,7 @@ public final class KeysPage {
     }
 
     public AdminResponse put(AdminRequest question, Caller caller) {
-        JsonNode request = Json.read(question);
+        JsonNode request = HttpException.requireJson(question);
         Bytes key = KeyJson.key(request);
         long before = expected(request);
         // Keeps the key's lease.
@@ -236,7 +236,7 @@ public final class KeysPage {
     }
 
     public AdminResponse delete(AdminRequest question, Caller caller) {
-        JsonNode request = Json.read(question);
+        JsonNode request = HttpException.requireJson(question);
         Bytes key = KeyJson.key(request);
         return change(
                 question,

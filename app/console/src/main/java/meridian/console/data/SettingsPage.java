@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import meridian.component.HttpException;
 import meridian.component.NodeReport;
-import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The effective configuration of all nodes, the source of each value, and the differences between nodes. */
 public record SettingsPage(NodeReport report) {

@@ -10,10 +10,10 @@ import java.util.Optional;
 import meridian.base.Clock;
 import meridian.component.Chart;
 import meridian.component.HttpException;
-import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** Cluster-wide charts: the queried node aggregates the samples of all nodes. */
 public final class HistoryPage {

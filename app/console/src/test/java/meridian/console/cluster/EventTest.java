@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import meridian.console.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class EventTest {

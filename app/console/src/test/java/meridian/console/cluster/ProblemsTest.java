@@ -19,7 +19,7 @@ import meridian.component.ConsolePage;
 import meridian.component.FaultTolerance;
 import meridian.component.Problem;
 import meridian.component.ResourceImpact;
-import meridian.console.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class ProblemsTest {

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.console.Json;
+import meridian.server.Json;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedDisk;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package meridian.server.config;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import meridian.server.Json;
 
 /** Returns a sample for every key read, and records the keys as a JSON schema. */
 public final class Description implements Fields {
@@ -16,7 +16,7 @@ public final class Description implements Fields {
     /** The name that all samples use, so that their references resolve. */
     private static final String SOME_NAME = Kinds.NAME.example();
 
-    private final ObjectNode schema = JsonNodeFactory.instance.objectNode();
+    private final ObjectNode schema = Json.object();
     private final ObjectNode properties =
             schema.put("type", "object").put("additionalProperties", false).putObject("properties");
 
@@ -35,7 +35,7 @@ public final class Description implements Fields {
     public static ObjectNode of(Part<?> part, String title) {
         Description description = new Description();
         part.read(description);
-        ObjectNode schema = JsonNodeFactory.instance.objectNode();
+        ObjectNode schema = Json.object();
         schema.put("$schema", "https://json-schema.org/draft/2020-12/schema").put("title", title);
         return schema.setAll(description.schema);
     }

@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.Machine;
 import meridian.cluster.VoterPlacement;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -32,6 +31,7 @@ import meridian.protocol.ShardStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
+import meridian.server.Json;
 import meridian.spaces.SpaceHealthText;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -406,8 +406,7 @@ public abstract class SpaceCommand extends RemoteCommand {
                     cluster,
                     survey.getRegionsList().stream().map(RegionStatus::getName).toList());
             switch (output) {
-                case json ->
-                    screen.json(SpaceHealthText.json(survey).set("impact", ApiCall.JSON.valueToTree(impact.groups())));
+                case json -> screen.json(SpaceHealthText.json(survey).set("impact", Json.tree(impact.groups())));
                 case text -> {
                     screen.table(rows);
                     ImpactTable.print(impact, screen);

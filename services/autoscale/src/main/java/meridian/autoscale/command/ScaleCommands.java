@@ -6,7 +6,6 @@ import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -134,7 +133,7 @@ public final class ScaleCommands {
         protected void run(ClusterConnection cluster) {
             ScaleApi.Status[] all = ScaleApi.LIST.send(cluster, true);
             switch (output) {
-                case json -> screen.json(ApiCall.JSON.valueToTree(all));
+                case json -> screen.json(all);
                 case text -> new StatusText(screen).list(Stream.of(all));
             }
         }
@@ -167,7 +166,7 @@ public final class ScaleCommands {
             }
             ScaleApi.Details[] regions = ScaleApi.SHOW.send(cluster, selection());
             switch (output) {
-                case json -> screen.json(ApiCall.JSON.valueToTree(regions));
+                case json -> screen.json(regions);
                 case text -> Stream.of(regions).forEach(new StatusText(screen)::show);
             }
         }

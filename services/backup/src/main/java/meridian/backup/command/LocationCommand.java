@@ -14,7 +14,6 @@ import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.base.Disk;
 import meridian.base.Encryption;
-import meridian.command.ApiCall;
 import meridian.command.CommandContext;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -24,6 +23,7 @@ import meridian.command.Screen;
 import meridian.component.Formats;
 import meridian.s3.SigV4;
 import meridian.s3.StorageLocation;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.encryption.MasterKeys;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +163,7 @@ abstract class LocationCommand implements Callable<Integer> {
             Backup backup = repository.find(selection.name);
             Manifest manifest = repository.manifest(backup);
             if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON
+                screen.json(Json.MAPPER
                         .<ObjectNode>valueToTree(manifest)
                         .put("name", backup.name())
                         .without("packs"));

@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.Timestamp;
-import meridian.command.Json;
 import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.coordination.QueueOverview;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.store.Store;
 
 /**

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import meridian.command.Durations;
-import meridian.command.Json;
 import meridian.component.Formats;
 import meridian.edge.telemetry.CacheCounters;
+import meridian.server.Json;
 
 /**
  * A snapshot of a gateway's status.

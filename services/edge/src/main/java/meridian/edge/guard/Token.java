@@ -15,7 +15,7 @@ record Token(JWSObject signed) {
         if (!FORM.matcher(text).matches()) {
             throw new IllegalArgumentException("it is not a signed token");
         }
-        JsonNode header = Json.parse(Json.bytes(text.substring(0, text.indexOf('.'))), "the header");
+        JsonNode header = TokenJson.parse(TokenJson.bytes(text.substring(0, text.indexOf('.'))), "the header");
         if (header.has("crit")) {
             throw new IllegalArgumentException("the header requires an unsupported extension");
         }
@@ -31,6 +31,6 @@ record Token(JWSObject signed) {
     }
 
     JsonNode claims() {
-        return Json.parse(signed.getPayload().toBytes(), "the token's payload");
+        return TokenJson.parse(signed.getPayload().toBytes(), "the token's payload");
     }
 }

@@ -75,7 +75,7 @@ final class TokenKeys {
      */
     static synchronized TokenKeys parse(byte[] set) {
         List<TokenKey> keys = new ArrayList<>();
-        JsonNode all = Json.parse(set, "the key set").path("keys");
+        JsonNode all = TokenJson.parse(set, "the key set").path("keys");
         if (!all.isArray()) {
             throw new IllegalArgumentException("the key set has no list named keys");
         }

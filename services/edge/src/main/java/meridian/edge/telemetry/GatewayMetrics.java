@@ -1,7 +1,6 @@
 package meridian.edge.telemetry;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
+import meridian.server.Json;
 
 /** Request metrics by route and by endpoint. */
 public final class GatewayMetrics implements RequestObserver {
@@ -120,7 +120,7 @@ public final class GatewayMetrics implements RequestObserver {
 
     /** Cumulative counters for status tables. Callers subtract two samples to get rates. */
     public ObjectNode status() {
-        ObjectNode status = JsonNodeFactory.instance.objectNode();
+        ObjectNode status = Json.object();
         ArrayNode byRoute = status.putArray("routes");
         routes.forEach((name, route) -> {
             ObjectNode node = byRoute.addObject().put("route", name);

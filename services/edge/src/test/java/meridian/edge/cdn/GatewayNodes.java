@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.command.HttpJson;
-import meridian.command.Json;
 import meridian.edge.GatewayComponent;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.time.Duration;
 import java.util.List;
-import meridian.command.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class GatewaySampleTest {

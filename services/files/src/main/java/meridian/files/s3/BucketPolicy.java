@@ -2,7 +2,6 @@ package meridian.files.s3;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.util.List;
@@ -13,10 +12,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.files.meta.Bucket;
 import meridian.s3.S3Error;
+import meridian.server.Json;
 
 /** A bucket policy. It only grants actions on objects to all clients, which roles cannot express. */
 final class BucketPolicy {
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final String USE_ROLES = " Use roles instead: meridian role grant --on files.";
     private static final Set<String> FIELDS = Set.of("Sid", "Effect", "Principal", "Action", "Resource", "Condition");
 
@@ -198,7 +197,7 @@ final class BucketPolicy {
 
     static JsonNode json(String policy) {
         try {
-            return JSON.readTree(policy);
+            return Json.read(policy);
         } catch (JsonProcessingException _) {
             throw S3Error.MalformedPolicy.because("The policy is not JSON.");
         }

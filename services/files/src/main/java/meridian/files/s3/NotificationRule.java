@@ -5,11 +5,11 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import meridian.base.Timestamp;
-import meridian.command.Json;
 import meridian.files.meta.ObjectEvent;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
+import meridian.server.Json;
 
 /**
  * Notification rule: which bucket events go to a Kafka topic.

@@ -59,7 +59,7 @@ final class PipelineCommands {
         protected void run(ClusterConnection cluster) {
             FlowApi.Status[] all = send(cluster, FlowApi.LIST, true);
             if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON.valueToTree(all));
+                screen.json(all);
             } else {
                 screen.table(
                         "NAME STATE VERSION NODE OWNER ID ERROR",
@@ -92,7 +92,7 @@ final class PipelineCommands {
         protected void run(ClusterConnection cluster) {
             FlowApi.Status status = send(cluster, FlowApi.STATUS, name);
             if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON.valueToTree(status));
+                screen.json(status);
             } else {
                 StatusText.print(status, screen);
             }

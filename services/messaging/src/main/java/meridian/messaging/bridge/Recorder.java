@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
-import meridian.command.Json;
 import meridian.component.Header;
 import meridian.component.Subjects;
 import meridian.component.Topics;
@@ -18,6 +17,7 @@ import meridian.messaging.route.Message;
 import meridian.messaging.route.Stats;
 import meridian.messaging.route.Subject;
 import meridian.messaging.route.Subscription;
+import meridian.server.Json;
 import meridian.server.Tasks;
 
 /** Writes the matching messages of this node's publishers to a topic, with their subjects as keys. */

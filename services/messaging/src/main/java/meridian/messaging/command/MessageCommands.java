@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.Machine;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -212,7 +211,7 @@ public final class MessageCommands {
         protected void run(ClusterConnection cluster) {
             List<MessagingApi.NodeStatus> nodes = List.of(MessagingApi.TOP.send(cluster, true));
             if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON.valueToTree(nodes));
+                screen.json(nodes);
                 return;
             }
             screen.table(

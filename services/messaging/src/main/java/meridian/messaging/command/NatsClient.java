@@ -20,9 +20,9 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.command.Json;
 import meridian.messaging.route.Message;
 import meridian.messaging.route.Subject;
+import meridian.server.Json;
 
 /** A minimal blocking NATS client. An {@code -ERR} of the server is an {@link IOException}. */
 public final class NatsClient implements AutoCloseable {

@@ -2,7 +2,7 @@ package meridian.messaging.protocol;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import meridian.command.ApiCall;
+import meridian.server.Json;
 
 /**
  * The argument of {@code CONNECT}, with NATS' defaults.
@@ -26,7 +26,7 @@ record ConnectOptions(
     static ConnectOptions parse(byte[] text) {
         JsonNode json;
         try {
-            json = ApiCall.JSON.readTree(text);
+            json = Json.read(text);
         } catch (IOException _) {
             throw new ProtocolError(ProtocolError.PARSER);
         }

@@ -20,11 +20,11 @@ import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.cluster.Site;
-import meridian.command.Json;
 import meridian.component.AccessControl;
 import meridian.messaging.route.Broker;
 import meridian.messaging.route.Subject;
 import meridian.server.ConnectionBuffers;
+import meridian.server.Json;
 import meridian.server.Listener;
 import meridian.server.TlsFiles;
 

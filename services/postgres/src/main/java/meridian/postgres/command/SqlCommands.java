@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import meridian.base.Address;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -64,7 +63,7 @@ public final class SqlCommands {
         protected void run(ClusterConnection cluster) {
             SqlApi.Status[] all = SqlApi.LIST.send(cluster, true);
             switch (output) {
-                case json -> screen.json(ApiCall.JSON.valueToTree(all));
+                case json -> screen.json(all);
                 case text -> new StatusText(screen).list(List.of(all));
             }
         }
@@ -91,7 +90,7 @@ public final class SqlCommands {
             if (url) {
                 screen.print(url(cluster, name));
             } else if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON.valueToTree(details));
+                screen.json(details);
             } else {
                 new StatusText(screen).show(details);
             }

@@ -106,7 +106,7 @@ final class CatalogCommands {
                 switch (output) {
                     case text ->
                         screen.table(header, Stream.of(request.apply(cluster)).map(row));
-                    case json -> screen.json(ApiCall.JSON.valueToTree(request.apply(cluster)));
+                    case json -> screen.json(request.apply(cluster));
                 }
             }
         });

@@ -17,6 +17,7 @@ import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.RemoteCommand;
 import meridian.query.QueryApi;
+import meridian.server.Json;
 
 /** A command that runs a job on a node, shows its progress, and cancels it at Ctrl-C. */
 abstract class JobCommand extends RemoteCommand {
@@ -72,7 +73,7 @@ abstract class JobCommand extends RemoteCommand {
             return true;
         });
         try {
-            return ApiCall.JSON.readValue(json.toByteArray(), type);
+            return Json.MAPPER.readValue(json.toByteArray(), type);
         } catch (IOException e) {
             throw new Failure("The result is not JSON.", e);
         }

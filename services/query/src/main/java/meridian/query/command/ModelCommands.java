@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import meridian.analysis.ModelCard;
 import meridian.analysis.TrainingOptions;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -166,7 +165,7 @@ public final class ModelCommands {
                     .orElseThrow(() -> new Failure("There is no model."));
             switch (output) {
                 case text -> ModelText.print(model, screen);
-                case json -> screen.json(ApiCall.JSON.valueToTree(model));
+                case json -> screen.json(model);
             }
         }
     }

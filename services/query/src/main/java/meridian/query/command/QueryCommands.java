@@ -12,7 +12,6 @@ import meridian.analysis.ColumnProfile;
 import meridian.analysis.ResultTable;
 import meridian.analysis.Task;
 import meridian.base.Disk;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -187,7 +186,7 @@ public final class QueryCommands {
                     source.matches("\\w[\\w-]*(://.*)?") ? "FROM '" + source.replace("'", "''") + "'" : sql(source),
                     ColumnProfile[].class);
             if (output == OutputFormat.json) {
-                screen.json(ApiCall.JSON.valueToTree(columns));
+                screen.json(columns);
                 return;
             }
             screen.print(Formats.count(columns[0].rows(), "row"));

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.command.Failure;
-import meridian.command.Json;
+import meridian.server.Json;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 

@@ -18,11 +18,11 @@ import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.Failure;
-import meridian.command.Json;
 import meridian.command.Remote;
 import meridian.command.Text;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.TlsFiles;
 
 /** The commands' HTTP client. It moves on to the next node when one fails; all its requests can be repeated. */

@@ -1,9 +1,8 @@
 package meridian.registry.http;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,6 +19,7 @@ import meridian.registry.catalog.GoDuration;
 import meridian.registry.catalog.Keyspace;
 import meridian.registry.catalog.RegistryException;
 import meridian.registry.lookup.Lookups;
+import meridian.server.Json;
 
 /** A JSON object of a request. As in Consul, names are case-insensitive, may have underscores, and null is a missing value. */
 final class Body {
@@ -28,13 +28,8 @@ final class Body {
 
     private static final int ITEMS_MAX = 128;
     private static final Pattern INVALID = Pattern.compile("[\\p{Cc}\\p{Cs}]");
-    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(16)
-                    .maxTokenCount(20_000)
-                    .build())
-            .build());
+    private static final ObjectReader JSON = Json.limitedReader(
+            StreamReadConstraints.builder().maxNestingDepth(16).maxTokenCount(20_000));
 
     private final Map<String, JsonNode> fields = new HashMap<>();
 

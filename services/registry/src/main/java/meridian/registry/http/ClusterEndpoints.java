@@ -12,7 +12,6 @@ import meridian.base.NodeId;
 import meridian.base.Version;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
-import meridian.command.Json;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.registry.catalog.CatalogNode;
@@ -23,6 +22,7 @@ import meridian.registry.catalog.Stored;
 import meridian.registry.lookup.Coordinates;
 import meridian.registry.lookup.Registry;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The endpoints about the cluster itself: members, status and coordinates. */
 record ClusterEndpoints(Registry registry) {

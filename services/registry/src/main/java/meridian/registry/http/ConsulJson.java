@@ -5,7 +5,6 @@ import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import meridian.command.Json;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.CatalogNode;
 import meridian.registry.catalog.Check;
@@ -15,6 +14,7 @@ import meridian.registry.catalog.PreparedQuery;
 import meridian.registry.catalog.ServiceEntry;
 import meridian.registry.catalog.Session;
 import meridian.registry.catalog.Stored;
+import meridian.server.Json;
 
 /** Rows in the form of Consul's responses. */
 final class ConsulJson {

@@ -1,6 +1,5 @@
 package meridian.registry.http;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -19,6 +18,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.Tasks;
 
 /** Serializes responses. Collections are converted element by element, since a tree takes many times the size of its text. */
@@ -26,7 +26,6 @@ final class Responses {
     static final AdminResponse EMPTY = text(AdminResponse.OK, "");
 
     private static final int BYTES_MAX = 16 << 20;
-    private static final ObjectMapper JSON = new ObjectMapper().disable(SerializationFeature.WRAP_EXCEPTIONS);
 
     private Responses() {}
 
@@ -79,7 +78,7 @@ final class Responses {
             }
         };
         try {
-            JSON.writeValue(out, value);
+            Json.MAPPER.writer().without(SerializationFeature.WRAP_EXCEPTIONS).writeValue(out, value);
         } catch (IOException e) {
             throw e.getCause() instanceof RegistryException cause ? cause : new UncheckedIOException(e);
         }

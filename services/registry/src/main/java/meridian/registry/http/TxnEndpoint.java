@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
-import meridian.command.Json;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.CatalogNode;
 import meridian.registry.catalog.Check;
@@ -25,6 +24,7 @@ import meridian.registry.write.CatalogCommand;
 import meridian.registry.write.Command;
 import meridian.registry.write.KvCommand;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.config.Kind;
 
 /** {@code /v1/txn}: operations on keys, nodes, services and checks in one write. */

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
-import meridian.command.Json;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
 class TimeCommandTest {

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -90,7 +89,7 @@ public final class ZkCommands {
         protected void run(ClusterConnection cluster) {
             ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
             switch (output) {
-                case json -> screen.json(ApiCall.JSON.valueToTree(znode));
+                case json -> screen.json(znode);
                 case text -> screen.print(Text.printableLines(znode.data()));
             }
         }

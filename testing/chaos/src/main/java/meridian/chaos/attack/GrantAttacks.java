@@ -19,12 +19,12 @@ import meridian.autoscale.ScaleApi;
 import meridian.backup.BackupApi;
 import meridian.chaos.base.ChaosFailure;
 import meridian.command.ApiCall;
-import meridian.command.Json;
 import meridian.component.application.ApplicationApi;
 import meridian.flow.FlowApi;
 import meridian.messaging.MessagingApi;
 import meridian.postgres.SqlApi;
 import meridian.query.QueryApi;
+import meridian.server.Json;
 import meridian.zookeeper.ZkApi;
 
 /** The attacks that get further with a small grant than without one. */

@@ -1,6 +1,5 @@
 package meridian.worker.engine;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.Map;
@@ -12,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.Machine;
 import meridian.pipeline.WorkerApi;
+import meridian.server.Json;
 import meridian.worker.common.Folders;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
@@ -33,7 +33,6 @@ public record ExternalFlink(NodeClient node, WorkerApi.Attempt attempt) {
     private static final String SUBMITTED = "submitted";
     private static final Pattern METADATA = Pattern.compile(".*/chk-(\\d+)/_metadata");
     private static final long TIMEOUT_SECONDS = 60;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private record Submission(String job, long attempt, long millis, Map<String, String> cluster) {}
 
@@ -71,7 +70,8 @@ public record ExternalFlink(NodeClient node, WorkerApi.Attempt attempt) {
     public void markSubmitted(JobID job, long startMillis, Map<String, String> cluster) throws IOException {
         node.mark(
                 SUBMITTED,
-                JSON.writeValueAsString(new Submission(job.toHexString(), attempt.number(), startMillis, cluster)));
+                Json.MAPPER.writeValueAsString(
+                        new Submission(job.toHexString(), attempt.number(), startMillis, cluster)));
     }
 
     /** Ends the marked job, and saves its newest checkpoint. */
@@ -80,7 +80,7 @@ public record ExternalFlink(NodeClient node, WorkerApi.Attempt attempt) {
         if (mark == null) {
             return new Predecessor(false, Optional.empty());
         }
-        Submission previous = JSON.readValue(mark, Submission.class);
+        Submission previous = Json.MAPPER.readValue(mark, Submission.class);
         try (ClusterClient<?> client = connect(previous.cluster)) {
             if (client.listJobs().get().stream()
                     .anyMatch(job -> job.getJobId().toHexString().equals(previous.job)

@@ -33,6 +33,7 @@ import meridian.chaos.load.WorkloadContext;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.HttpJson;
+import meridian.server.Json;
 import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 
@@ -90,7 +91,7 @@ public final class AutoscaleWorkload implements Workload {
         try (exchange) {
             Duration now = stage.timeline().now();
             if (exchange.getRequestMethod().equals("POST")) {
-                JsonNode call = ApiCall.JSON.readTree(exchange.getRequestBody());
+                JsonNode call = Json.MAPPER.readTree(exchange.getRequestBody());
                 calls.add(new AutoscaleChecker.Call(
                         now,
                         call.path("controller").asText(),
@@ -99,7 +100,7 @@ public final class AutoscaleWorkload implements Workload {
             }
             String load = now.toSeconds() / PHASE_SECONDS % 2 == 0 ? "0" : "100";
             exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, 0);
-            ApiCall.JSON.writeValue(
+            Json.MAPPER.writeValue(
                     exchange.getResponseBody(),
                     Map.of("replicas", 0, "data", Map.of("resultType", "scalar", "result", List.of(0, load))));
         }

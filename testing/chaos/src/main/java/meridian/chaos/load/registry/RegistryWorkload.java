@@ -33,7 +33,7 @@ import meridian.chaos.load.Finding;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
 import meridian.command.HttpJson;
-import meridian.command.Json;
+import meridian.server.Json;
 import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 import meridian.testkit.SeededRandomness;

@@ -4,23 +4,24 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.IOException;
 import java.util.Base64;
+import meridian.server.Json;
 
 /** Strict JSON parser for tokens and keys; it rejects ambiguous input. */
-final class Json {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
-            .build();
+final class TokenJson {
+    private static final ObjectReader READER = Json.MAPPER
+            .reader()
+            .with(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-    private Json() {}
+    private TokenJson() {}
 
     /** @throws IllegalArgumentException without quoting the content, which may be secret */
     static JsonNode parse(byte[] text, String what) {
         try {
-            JsonNode node = MAPPER.readTree(text);
+            JsonNode node = READER.readTree(text);
             if (node.isObject()) {
                 return node;
             }
