@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
-import meridian.component.FaultTolerance;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
@@ -42,22 +41,22 @@ final class Console implements RunningComponent {
 
     static Console start(ConsoleConfig config, NodeContext node) {
         Path folder = node.folder().resolve("console");
-        node.ports().disk().createFolders(folder);
-        NodeReport report = node.use(NodeReport.class);
+        node.environment().disk().createFolders(folder);
+        NodeReport report = node.report();
         History history = History.start(
                 folder,
                 config.historyStep(),
                 report.components().stream().flatMap(each -> each.charts().stream()),
                 node.metrics(),
-                node.ports());
+                node.environment());
         Map<String, ConsolePage> declared = new LinkedHashMap<>();
         report.components().forEach(each -> each.page().ifPresent(page -> declared.put(each.name(), page)));
-        HistoryPage charts = new HistoryPage(history, node.ports().clock());
-        NodeDetails facts = new NodeDetails(report, node.ports().disk(), node.folder(), history::latest);
-        AuditPage audit = new AuditPage(node.ports().disk(), node.folder());
+        HistoryPage charts = new HistoryPage(history, node.environment().clock());
+        NodeDetails facts = new NodeDetails(report, node.environment().disk(), node.folder(), history::latest);
+        AuditPage audit = new AuditPage(node.environment().disk(), node.folder());
         SettingsPage settings = new SettingsPage(report);
-        AccessPage access =
-                new AccessPage(node.store().accounts(), report, node.ports().clock());
+        AccessPage access = new AccessPage(
+                node.store().accounts(), report, node.environment().clock());
         AdminAuth guard = new AdminAuth(node);
         SessionPage session = new SessionPage(node, guard, List.copyOf(declared.values()));
         NodeQueries questions = new NodeQueries(
@@ -76,12 +75,7 @@ final class Console implements RunningComponent {
                         SessionPage.LOGOUT,
                         session::revoke));
         ClusterMonitor watch = ClusterMonitor.start(
-                node.clusterName(),
-                node.cluster(),
-                folder,
-                questions,
-                () -> node.use(FaultTolerance.Survey.class).take(),
-                node.ports());
+                node.locality().cluster(), node.cluster(), folder, questions, report.survey(), node.environment());
         node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.refresh(), declared));
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);

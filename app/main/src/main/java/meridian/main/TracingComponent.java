@@ -29,19 +29,19 @@ final class TracingComponent implements Component<TracingConfig> {
 
     @Override
     public RunningComponent start(TracingConfig config, NodeContext node) {
-        NodeLocality place = node.use(NodeLocality.class);
+        NodeLocality place = node.locality();
         Optional<Tracer> tracer = config.open(
                 Map.of(
                         "service.name",
                         "meridian",
                         "service.namespace",
-                        node.clusterName(),
+                        node.locality().cluster(),
                         "service.instance.id",
                         place.id(),
                         "cloud.region",
                         place.region()),
-                node.ports());
-        tracer.ifPresent(each -> node.offer(Tracer.class, each));
+                node.environment());
+        tracer.ifPresent(each -> node.services().offer(Tracer.class, each));
         return () -> tracer.ifPresent(Tracer::close);
     }
 }

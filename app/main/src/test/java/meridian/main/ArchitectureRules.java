@@ -53,7 +53,7 @@ final class ArchitectureRules {
             Map.entry("paxos", List.of("base")),
             Map.entry("store", List.of("base", "server", "access", "raft", "paxos")),
             Map.entry("command", List.of("protocol", "base", "server")),
-            Map.entry("component", List.of("base", "server", "access", "net", "store", "command", "cluster")),
+            Map.entry("component", List.of("base", "server", "access", "net", "raft", "store", "command", "cluster")),
             Map.entry("cluster", List.of("base", "server", "net", "raft", "store")),
             Map.entry("time", List.of("base", "server", "net", "command", "cluster", "component")),
             Map.entry(

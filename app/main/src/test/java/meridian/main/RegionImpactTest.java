@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ExitCode;
-import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +23,7 @@ class RegionImpactTest {
             awaitRows(commands, "eu +space default +stops +recent writes", "us +1 resource +continues +none");
             assertThat(List.of("kafka", "cache", "files", "registry", "zookeeper"))
                     .map(name -> cluster.node(0)
-                            .use(NodeReport.class)
+                            .report()
                             .status()
                             .at("/components/" + name + "/summary")
                             .asText())

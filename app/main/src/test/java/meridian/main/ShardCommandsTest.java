@@ -120,11 +120,21 @@ class ShardCommandsTest {
             put(store(cluster, 0, "events"), Bytes.EMPTY, "a", "b", "c");
             await(
                     List.of("n1", "n2", "n3"),
-                    () -> cluster.node(0).use(Spaces.class).survey().join().getSpaces(1).getShardsList().stream()
-                            .filter(shard -> SpaceHealthText.activity(shard).isEmpty())
-                            .map(shard -> shard.getGroup().getLeader())
-                            .sorted()
-                            .toList());
+                    () ->
+                            cluster
+                                    .node(0)
+                                    .services()
+                                    .use(Spaces.class)
+                                    .survey()
+                                    .join()
+                                    .getSpaces(1)
+                                    .getShardsList()
+                                    .stream()
+                                    .filter(shard ->
+                                            SpaceHealthText.activity(shard).isEmpty())
+                                    .map(shard -> shard.getGroup().getLeader())
+                                    .sorted()
+                                    .toList());
 
             cluster.remove(2, () -> commands.done("member remove n3"));
 

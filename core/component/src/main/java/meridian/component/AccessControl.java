@@ -120,4 +120,8 @@ public final class AccessControl {
                 ? Optional.of(caller)
                 : Optional.empty();
     }
+
+    public Callers callers() {
+        return new Callers(store.store().accounts());
+    }
 }

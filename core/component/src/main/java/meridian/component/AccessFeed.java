@@ -50,9 +50,9 @@ public final class AccessFeed {
         return child.call(
                 RemoteAccess.HEARTBEAT,
                 new RemoteAccess.Heartbeat(
-                        node.ports().clock().unixMillis(),
+                        node.environment().clock().unixMillis(),
                         node.diskAlarm().refusal().orElse(""),
-                        node.isRestoring()));
+                        node.restore().isPending()));
     }
 
     /** Does not block. */

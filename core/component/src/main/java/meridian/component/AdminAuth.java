@@ -27,8 +27,8 @@ public final class AdminAuth {
     private final boolean isOpen;
 
     public AdminAuth(NodeContext node) {
-        this.isOpen = node.use(NodeReport.class).isOpen();
-        this.callers = node.callers();
+        this.isOpen = node.report().isOpen();
+        this.callers = node.access().callers();
         this.store = node.store();
         this.audit = node.audit();
     }

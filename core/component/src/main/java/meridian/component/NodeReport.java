@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.command.Remote;
@@ -12,6 +13,14 @@ import meridian.command.Remote;
 public interface NodeReport {
     /** The data behind {@code meridian status}. */
     ObjectNode status();
+
+    /** Returns the status of each component, by its name. */
+    Map<String, ComponentStatus> statuses();
+
+    /** Returns the backup sources of the components, in the order in which they are copied. */
+    List<BackupSource> backupSources();
+
+    FaultTolerance.Survey survey();
 
     /** Where a node with this status serves the component's protocol. One without a port of its own uses the client port. */
     static Optional<Address> addressOf(Component<?> component, JsonNode status) {

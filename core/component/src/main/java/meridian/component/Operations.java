@@ -59,7 +59,7 @@ public final class Operations {
     public record Client(Caller caller, String from) {}
 
     /** @param bytesMax the memory for the requests of all users; root has as much again */
-    Operations(Predicate<Caller> isRoot, long bytesMax) {
+    public Operations(Predicate<Caller> isRoot, long bytesMax) {
         this.isRoot = isRoot;
         this.quotas = new CallQuotas(bytesMax);
     }

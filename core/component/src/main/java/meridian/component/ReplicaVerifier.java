@@ -19,7 +19,6 @@ import meridian.base.Poll;
 import meridian.base.Verdict;
 import meridian.cluster.Rpc;
 import meridian.server.Refusal;
-import meridian.store.GroupControl;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.StateChecksum;
 import org.jspecify.annotations.Nullable;
@@ -93,12 +92,12 @@ public final class ReplicaVerifier {
     }
 
     private long nanosAfter(Duration pause) {
-        return node.ports().ticker().nanos() + pause.toNanos();
+        return node.environment().ticker().nanos() + pause.toNanos();
     }
 
     private void verifyIfDue() throws InterruptedException, ExecutionException {
-        if (node.ports().ticker().nanos() - dueNanos < 0
-                || node.use(GroupControl.class).featureLevel() < FeatureLevel.CHECKSUMS) {
+        if (node.environment().ticker().nanos() - dueNanos < 0
+                || node.group().featureLevel() < FeatureLevel.CHECKSUMS) {
             return;
         }
         long bytes = 0;

@@ -17,6 +17,8 @@ public interface RestoreFilter {
 
     /** Returns nothing unless the whole cluster is being restored. */
     static Optional<RestoreFilter> of(NodeContext node) {
-        return node.find(RestoreFilter.class).filter(_ -> node.isRestoring());
+        return node.services()
+                .find(RestoreFilter.class)
+                .filter(_ -> node.restore().isPending());
     }
 }

@@ -20,7 +20,6 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.Kind;
-import meridian.store.GroupControl;
 
 /**
  * Serves a component's {@link ApiCall}s to authenticated users, for commands and for the console. A request is parsed only for a user who
@@ -59,10 +58,7 @@ public final class UserApi {
 
     /** The handler sees all acknowledged changes of the system state. */
     public <Q, R> void read(ApiCall<Q, R> call, Handler<Q, R> handler) {
-        serve(
-                call,
-                handler,
-                () -> HttpException.unless(node.use(GroupControl.class).catchUp()));
+        serve(call, handler, () -> HttpException.unless(node.group().catchUp()));
     }
 
     /** For a handler that needs no leader. */

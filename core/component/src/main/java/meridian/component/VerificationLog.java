@@ -93,6 +93,6 @@ final class VerificationLog {
     }
 
     private long now() {
-        return node.ports().clock().unixMillis();
+        return node.environment().clock().unixMillis();
     }
 }

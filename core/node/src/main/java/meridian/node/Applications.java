@@ -23,7 +23,7 @@ final class Applications {
     private final JsonRow<Application[]> row;
 
     Applications(NodeContext context) {
-        this.node = context.of(ApplicationApi.COMPONENT);
+        this.node = context;
         this.row = new JsonRow<>(node.state(), "all", Application[].class);
     }
 

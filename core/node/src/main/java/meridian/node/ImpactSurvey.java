@@ -57,10 +57,12 @@ final class ImpactSurvey implements RunningComponent {
                 _ -> names(state -> state != ComponentStatus.State.DISABLED && state != ComponentStatus.State.IDLE)
                         .toArray(String[]::new));
         this.api = new UserApi(node);
-        node.offer(
-                FaultTolerance.Survey.class,
-                () -> survey().thenApply(resources -> FaultTolerance.of(cluster.members(), resources)));
+
         api.local(ImpactReport.CALL, (request, _) -> report(request.user()));
+    }
+
+    CompletableFuture<FaultTolerance> faultTolerance() {
+        return survey().thenApply(resources -> FaultTolerance.of(cluster.members(), resources));
     }
 
     private ImpactReport report(Authorizer user) {

@@ -6,19 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import meridian.access.AccessConfig;
 import meridian.access.AuditLog;
-import meridian.access.AuditTrail;
 import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
 import meridian.base.DiskReserve;
@@ -27,22 +26,23 @@ import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.JobScheduler;
+import meridian.cluster.Jobs;
 import meridian.cluster.Site;
-import meridian.component.BackupSources;
 import meridian.component.Component;
+import meridian.component.ComponentServices;
 import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.HttpException;
 import meridian.component.ImpactReport;
+import meridian.component.Listeners;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
-import meridian.component.NodeReport;
+import meridian.component.NodeSettings;
 import meridian.component.Operations;
 import meridian.component.PendingRestore;
-import meridian.component.PortOffset;
-import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
+import meridian.component.application.ApplicationApi;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.net.TransportConfig;
@@ -62,11 +62,7 @@ import meridian.server.Refusal;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
 import meridian.server.Watchdog;
-import meridian.server.encryption.EncryptionConfig;
-import meridian.store.GroupControl;
 import meridian.store.ReplicatedStore;
-import meridian.store.Store;
-import meridian.store.StoreConfig;
 import meridian.store.rocks.DamagedData;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
@@ -81,6 +77,9 @@ public final class Node implements AutoCloseable {
     /** With one loop, a slow client request would stall the group, even on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
 
+    /** The requests of operations may take a tenth of the heap. */
+    private static final int OPERATIONS_HEAP_SHARE = 10;
+
     private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeConfig config;
@@ -88,8 +87,10 @@ public final class Node implements AutoCloseable {
     private final BiConsumer<String, Throwable> fatal;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private volatile Map<String, RunningComponent> running = Map.of();
-    private final Map<String, NodeContext> contexts = new ConcurrentHashMap<>();
-    private volatile @Nullable NodeContext context;
+    private final Map<String, ComponentContext> contexts = new ConcurrentHashMap<>();
+    private final CompletableFuture<ComponentContext.Replicated> replicated = new CompletableFuture<>();
+    private final CompletableFuture<ImpactSurvey> survey = new CompletableFuture<>();
+    private volatile @Nullable Function<String, ComponentContext> newContext;
 
     private Node(NodeConfig config, Environment ports, BiConsumer<String, Throwable> fatal) {
         this.config = config;
@@ -125,8 +126,8 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private void open(DataFolder folder, Optional<Path> file) throws InterruptedException {
-        long started = ports.ticker().nanos();
+    /** Starts the parts that need no store. */
+    private JobScheduler openRuntime(DataFolder folder) throws InterruptedException {
         int threads = config.node().eventLoops() == 0
                 ? Math.max(EVENT_LOOPS_MIN, Runtime.getRuntime().availableProcessors())
                 : config.node().eventLoops();
@@ -140,54 +141,62 @@ public final class Node implements AutoCloseable {
                 .delays()
                 .forEach((to, delay) -> transport.shape(new NodeId(to), LinkShape.delayed(delay, Duration.ZERO)));
         Metrics metrics = keep(new Metrics(ports.ticker()).withProcess());
-        NodeContext context = new NodeContext(
-                config.cluster().name(),
-                config.node().data(),
-                ports,
-                loops,
-                transport,
-                metrics,
-                keep(new JobScheduler(metrics.registry(), ports.randomness())),
-                fatal);
-        this.context = context;
-        offerDataProtection(context, folder.encryption());
-        context.offer(NettyTransport.class, transport);
-        context.offer(TransportSecurity.class, links.security());
-        context.offer(
-                NodeLocality.class,
-                new NodeLocality(
-                        config.node().id().name(),
-                        config.node().region(),
-                        config.node().zone(),
-                        Membership.of(config, folder.identity().incarnation())
-                                .self()
-                                .peer()
-                                .host()));
-
+        JobScheduler scheduler = keep(new JobScheduler(metrics.registry(), ports.randomness()));
+        if (config.encryption().isPresent()) {
+            add("encryption", new EncryptionStatus(config.node(), folder.encryption()));
+        }
         CarrierGuard.start();
         Watchdog watchdog = keep(new Watchdog(WATCHDOG_INTERVAL));
         loops.all().forEach(loop -> watchdog.watch("network", "loop", loop));
-        context.offer(Watchdog.class, watchdog);
+
         DiskAlarm diskAlarm = new DiskAlarm(
                 new DiskReserve(
                         ports.disk(), config.node().data(), config.node().diskReserve()),
                 transport,
                 ports.ticker());
         add("disk", diskAlarm);
-        context.offer(DiskAlarm.class, diskAlarm);
+
+        NodeSettings settings = new NodeSettings(
+                raftConfig(folder), config.store().limits(), config.access(), links.security(), config.encryption());
+        NodeLocality locality = new NodeLocality(
+                config.cluster().name(),
+                config.node().id().name(),
+                config.node().region(),
+                config.node().zone(),
+                settings.raft().self().peer().host());
+        PendingRestore restore = new PendingRestore(ports.disk(), config.node().data());
+        ComponentServices services = new ComponentServices();
+        newContext = name -> new ComponentContext(
+                name,
+                new Jobs(name, scheduler, () -> context().store().group()),
+                new Listeners(name, loops, ports.disk()),
+                locality,
+                settings,
+                config.node().data(),
+                ports,
+                loops,
+                transport,
+                metrics,
+                watchdog,
+                diskAlarm,
+                folder.encryption(),
+                restore,
+                services,
+                fatal,
+                replicated);
+        return scheduler;
+    }
+
+    private void open(DataFolder folder, Optional<Path> file) throws InterruptedException {
+        long started = ports.ticker().nanos();
+        JobScheduler scheduler = openRuntime(folder);
+        NodeContext context = context();
+        NettyTransport transport = context.links();
+        Metrics metrics = context.metrics();
         startComponents(true);
-        ReplicatedStore store = openStore(folder, transport, context.ports());
+        ReplicatedStore store = openStore(folder, transport, context.environment());
         String ownerSecret = store.control().issueOwnerSecret();
-        context.offer(GroupControl.class, store.control());
-        store.control().onRoleChange(context.use(JobScheduler.class)::roleChanged);
-        context.offer(RaftConfig.class, raftConfig(folder));
-        context.offer(
-                PortOffset.class,
-                () -> context.use(RaftConfig.class)
-                        .portOffset(context.store().group().members()));
-        context.offer(StoreConfig.class, config.store().limits());
-        context.offer(AccessConfig.class, config.access());
-        context.offer(Store.class, store);
+        store.control().onRoleChange(scheduler::roleChanged);
         Site site = new Site(
                 config.node().id(), config.node().region(), config.node().zone());
         Cluster cluster = keep(new Cluster(
@@ -195,18 +204,18 @@ public final class Node implements AutoCloseable {
                 transport,
                 store.control(),
                 keep(context.jobs()),
-                context.ports(),
+                context.environment(),
                 config.cluster().deadAfter()));
-        context.offer(Cluster.class, cluster);
-        context.offer(
-                ResourceKinds.class,
-                ResourceKinds.of(config.components().stream().map(ConfiguredComponent::component)));
+
         AuditLog audit = keep(AuditLog.open(
-                folder.audit(), config.audit(), ports.disk(), context.ports().clock()));
-        context.offer(AuditTrail.class, new RefusalLimit(audit, ports.ticker(), diskAlarm::wasAtReserve));
+                folder.audit(),
+                config.audit(),
+                ports.disk(),
+                context.environment().clock()));
+
         Supplier<Duration> uptime = () -> ports.ticker().since(started);
         Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
-                config, ports.disk(), context.ports().clock().unixMillis());
+                config, ports.disk(), context.environment().clock().unixMillis());
         StatusPage status = new StatusPage(
                 config,
                 uptime,
@@ -215,13 +224,23 @@ public final class Node implements AutoCloseable {
                 cluster::members,
                 certificate,
                 this::statuses,
+                () -> running.values(),
+                () -> survey.thenCompose(ImpactSurvey::faultTolerance),
                 ports.disk());
-        context.offer(NodeReport.class, status);
-        new Applications(context).register();
+        replicated.complete(new ComponentContext.Replicated(
+                cluster,
+                store.control(),
+                new Operations(
+                        caller -> context.access().authorizer(caller).isUnlimited(),
+                        Runtime.getRuntime().maxMemory() / OPERATIONS_HEAP_SHARE),
+                new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
+                status));
+        new Applications(contextOf(ApplicationApi.COMPONENT)).register();
         PortCheck.register(context, config);
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
-        add(ImpactReport.COMPONENT, new ImpactSurvey(context, running, this::statuses));
+        survey.complete(new ImpactSurvey(context, running, this::statuses));
+        add(ImpactReport.COMPONENT, survey.join());
         context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));
 
         context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, running)::poll);
@@ -231,7 +250,7 @@ public final class Node implements AutoCloseable {
         NodeMetrics.bindStore(metrics, store);
         NodeMetrics.bindLinks(metrics, transport::links);
         openOperatorsPort(
-                loops,
+                context.loops(),
                 Map.of(
                         "GET /health",
                         new HealthPage(new HealthCheck(store)),
@@ -255,26 +274,9 @@ public final class Node implements AutoCloseable {
         folder.announce(config.client().url(), ownerSecret);
     }
 
-    private void offerDataProtection(NodeContext context, Encryption encryption) throws InterruptedException {
-        context.offer(Encryption.class, encryption);
-        if (config.encryption().isPresent()) {
-            context.offer(EncryptionConfig.class, config.encryption().get());
-            add("encryption", new EncryptionStatus(config.node(), encryption));
-        }
-        context.offer(
-                PendingRestore.class,
-                new PendingRestore(ports.disk(), config.node().data()));
-        context.offer(
-                BackupSources.class,
-                () -> running.values().stream()
-                        .flatMap(each -> each.backupSource().stream())
-                        .sorted(Comparator.comparing(source -> !source.isCopiedFirst()))
-                        .toList());
-    }
-
     /** What the node and its components provide. */
     public NodeContext context() {
-        return Objects.requireNonNull(context, "set by start");
+        return contextOf("node");
     }
 
     private void startComponents(boolean beforeStore) throws InterruptedException {
@@ -287,8 +289,7 @@ public final class Node implements AutoCloseable {
 
     private void start(ConfiguredComponent<?> configured) throws InterruptedException {
         Component<?> component = configured.component();
-        NodeContext own = context().of(component.name());
-        contexts.put(component.name(), own);
+        NodeContext own = contextOf(component.name());
         try {
             add(component.name(), configured.start(own));
         } finally {
@@ -296,9 +297,8 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** The context that a component was given. */
-    public NodeContext contextOf(String component) {
-        return contexts.computeIfAbsent(component, name -> context().of(name));
+    private ComponentContext contextOf(String component) {
+        return contexts.computeIfAbsent(component, Objects.requireNonNull(newContext, "set by start"));
     }
 
     private Map<String, ComponentStatus> statuses() {

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
-import meridian.component.PortOffset;
 import meridian.component.PortSpec;
 import meridian.component.UserApi;
 import meridian.component.application.ApplicationApi;
@@ -33,7 +32,7 @@ final class PortCheck {
         Rpc<Boolean, Integer> offsets = node.cluster()
                 .rpc(
                         Rpc.Spec.of("port-offset", Boolean.class, Integer.class),
-                        _ -> node.use(PortOffset.class).get());
+                        _ -> node.settings().portOffset(node.store()));
         UserApi api = new UserApi(node);
         api.local(ApplicationApi.PORT_OFFSETS, (request, _) -> {
             request.requireRoot("");

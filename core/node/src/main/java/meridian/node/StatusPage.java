@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,9 +17,12 @@ import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
 import meridian.cluster.ClusterMember;
+import meridian.component.BackupSource;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.FaultTolerance;
 import meridian.component.NodeReport;
+import meridian.component.RunningComponent;
 import meridian.net.LinkStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
@@ -34,13 +39,28 @@ record StatusPage(
         Supplier<List<LinkStatus>> links,
         Supplier<List<ClusterMember>> liveness,
         Supplier<Optional<CertificateLife>> certificate,
-        Supplier<Map<String, ComponentStatus>> statuses,
+        Supplier<Map<String, ComponentStatus>> currentStatuses,
+        Supplier<Collection<RunningComponent>> running,
+        FaultTolerance.Survey survey,
         Disk disk)
         implements NodeReport {
     private static final double NANOS_PER_MILLI = 1e6;
 
     AdminResponse show() {
         return AdminResponse.json(AdminResponse.OK, status());
+    }
+
+    @Override
+    public Map<String, ComponentStatus> statuses() {
+        return currentStatuses.get();
+    }
+
+    @Override
+    public List<BackupSource> backupSources() {
+        return running.get().stream()
+                .flatMap(each -> each.backupSource().stream())
+                .sorted(Comparator.comparing(source -> !source.isCopiedFirst()))
+                .toList();
     }
 
     @Override
@@ -109,7 +129,7 @@ record StatusPage(
         links.get().forEach(link -> peers.add(describe(link)));
         page.set("sees", sees());
         ObjectNode described = page.putObject("components");
-        statuses.get().forEach((name, status) -> described.set(name, status.toJson()));
+        statuses().forEach((name, status) -> described.set(name, status.toJson()));
         return page;
     }
 

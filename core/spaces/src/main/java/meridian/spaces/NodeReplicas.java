@@ -15,7 +15,7 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
 
     @Override
     public boolean founds(Group group) {
-        return SpaceFolder.founds(group, context.first(), node.ports().disk());
+        return SpaceFolder.founds(group, context.first(), node.environment().disk());
     }
 
     /** On a platform thread: RocksDB verifies every byte, and would pin a carrier thread that long. */

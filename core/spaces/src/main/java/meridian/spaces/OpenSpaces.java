@@ -14,7 +14,7 @@ public final class OpenSpaces implements Spaces.Listener {
 
     public OpenSpaces(NodeContext node) {
         stores.put(Spaces.DEFAULT, node.store());
-        node.find(Spaces.class).ifPresent(all -> all.listen(this));
+        node.services().find(Spaces.class).ifPresent(all -> all.listen(this));
     }
 
     public Optional<Store> find(String name) {

@@ -72,16 +72,20 @@ final class PaxosSpace implements OpenSpace, Registers {
                 first,
                 node,
                 _ -> RocksRegisters.create(
-                        folder, config.storage(node.encryption()), node.ports().disk()));
+                        folder,
+                        config.storage(node.encryption()),
+                        node.environment().disk()));
         acceptor = new AcceptorThread(
                 incarnation,
                 new RocksRegisters(
-                        folder, config.storage(node.encryption()), node.ports().disk()),
+                        folder,
+                        config.storage(node.encryption()),
+                        node.environment().disk()),
                 fatal);
         links = new GroupTransport(node.links(), space.number());
         links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.respond(batch));
         thread = new ProposerThread(
-                space.paxos().orElseThrow(), links, acceptor, node.ports(), config.paxosRequestsMax(), fatal);
+                space.paxos().orElseThrow(), links, acceptor, node.environment(), config.paxosRequestsMax(), fatal);
         node.watchdog().watch("spaces", "paxos-acceptor", acceptor.executor());
         node.watchdog().watch("spaces", "paxos-proposer", thread.executor());
         proposer = new Proposer(

@@ -42,7 +42,7 @@ final class RatisReplica implements Replica {
             SpacesConfig config,
             NodeContext node)
             throws InterruptedException {
-        Environment ports = node.ports();
+        Environment ports = node.environment();
         Path folder = SpaceFolder.of(node, group.number());
         Member own = first.raft().self();
         long incarnation = SpaceFolder.incarnation(space, group, first, node, founds -> {

@@ -16,7 +16,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import meridian.access.Access;
-import meridian.access.AccessConfig;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.base.Bytes;
@@ -39,17 +38,14 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
 import meridian.raft.Failures;
-import meridian.raft.RaftConfig;
 import meridian.raft.Replicator;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
-import meridian.store.GroupControl;
 import meridian.store.MachineThreads;
 import meridian.store.Reply;
-import meridian.store.StoreConfig;
 import meridian.store.shard.Router;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -80,10 +76,10 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     RunningSpaces(SpacesConfig config, NodeContext node) {
         this.first = new SystemGroup(
-                node.use(GroupControl.class),
-                node.use(RaftConfig.class),
-                node.use(StoreConfig.class),
-                node.use(AccessConfig.class),
+                node.group(),
+                node.settings().raft(),
+                node.settings().store(),
+                node.settings().access(),
                 () -> node.cluster().nodes(ClusterMember::draining),
                 () -> node.cluster().nodes(member -> node.cluster().isDeadFor(member.node(), config.replaceAfter())));
         this.node = node;
@@ -93,14 +89,14 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 this::forward,
                 first.store(),
                 new MachineThreads(first.store().reads(), Tasks.virtualThreads("store-timer")),
-                node.ports());
+                node.environment());
         this.context = new GroupContext(
                 first,
                 config,
                 this::takeCensus,
                 router,
                 Tasks.VIRTUAL,
-                node.ports().ticker());
+                node.environment().ticker());
         this.host = new GroupHost(
                 context, new NodeReplicas(context, node), node.cluster().self(), wake::release);
         this.census = new ProgressPoller(node.cluster(), host::progress, SpaceBackup.id(node));

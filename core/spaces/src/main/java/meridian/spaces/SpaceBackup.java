@@ -226,12 +226,12 @@ public final class SpaceBackup {
         catalogue.assigned().stream()
                 .filter(group ->
                         group.founders().stream().noneMatch(first.raft().self()::isSameAs))
-                .forEach(group -> node.ports().disk().delete(placed(catalogue.spaceOf(group), group, node)));
+                .forEach(group -> node.environment().disk().delete(placed(catalogue.spaceOf(group), group, node)));
     }
 
     /** The random ID that follows the catalogue this node was restored with; 0 if there is none. */
     static long id(NodeContext node) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         return disk.find(placed(node.folder()).resolve(CATALOGUE))
                 .map(file -> new ByteReader(disk.read(file.real(), file.size() - Long.BYTES, Long.BYTES)).u64())
                 .orElse(0L);
@@ -239,7 +239,7 @@ public final class SpaceBackup {
 
     /** The spaces that this restored cluster has yet to create. */
     static Optional<Catalogue> pending(Catalogue current, NodeContext node) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         return Optional.of(placed(node.folder()).resolve(CATALOGUE))
                 .filter(file -> current.lastNumber() == 0 && disk.exists(file))
                 .map(file -> catalogue(file, disk));

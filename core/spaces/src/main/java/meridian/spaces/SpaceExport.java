@@ -33,7 +33,7 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
     private static final int ATTEMPTS = 3;
 
     private Disk disk() {
-        return node.ports().disk();
+        return node.environment().disk();
     }
 
     /** The groups that were copied into the scratch folder, besides the system group. */
@@ -72,7 +72,7 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
                     system,
                     copies.isPresent() ? rows -> writeCopy(0, rows) : rows -> SpaceBackup.write(first.control(), rows));
             if (!backup.spaces().isEmpty()) {
-                SpaceBackup.write(backup, system, node.ports().randomness());
+                SpaceBackup.write(backup, system, node.environment().randomness());
             }
             system.finish("with users, roles and the components' definitions");
         } finally {

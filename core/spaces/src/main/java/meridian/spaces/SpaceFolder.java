@@ -22,7 +22,7 @@ final class SpaceFolder {
     /** If so, it opens without other nodes. */
     static boolean hasData(Space space, Group group, SystemGroup first, NodeContext node) {
         Path folder = of(node, group.number());
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         return disk.exists(folder.resolve(INCARNATION))
                 && (space.paxos().isPresent()
                         || disk.exists(first.raft()
@@ -36,7 +36,7 @@ final class SpaceFolder {
 
     /** Atomic: a partially deleted folder would be a member that has forgotten its votes. */
     static void delete(NodeContext node, int number) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         Path folder = of(node, number);
         if (disk.exists(folder)) {
             disk.delete(folder.resolve(INCARNATION));
@@ -49,7 +49,7 @@ final class SpaceFolder {
      * For a deleted space. After a crash it may briefly reappear in the catalogue; this node then never bootstraps it.
      */
     static void retire(SystemGroup first, NodeContext node, int number) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         if (!disk.exists(begun(first, number))) {
             disk.replace(begun(first, number), new byte[0]);
         }
@@ -73,7 +73,7 @@ final class SpaceFolder {
      * @param furnish creates the files that must exist along with an incarnation, given whether it is an initial member's
      */
     static long incarnation(Space space, Group group, SystemGroup first, NodeContext node, Consumer<Boolean> furnish) {
-        Environment ports = node.ports();
+        Environment ports = node.environment();
         Disk disk = ports.disk();
         Path folder = of(node, group.number());
         Path file = folder.resolve(INCARNATION);

@@ -130,7 +130,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
     }
 
     private void restoreGroup(Iterator<byte[]> rows, Store store) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         Path scratch = node.folder().resolve("spaces").resolve("import");
         disk.delete(scratch);
         disk.createFolders(scratch);

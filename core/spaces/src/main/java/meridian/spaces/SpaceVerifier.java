@@ -44,7 +44,7 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
         this.first = context.first();
         this.rebuilding = node.jobs().every("rebuild", Jobs.UNTIL_TRIGGERED, this::rebuildAll);
         this.verifier = new ReplicaVerifier(node, "spaces", context.config().verification(), this);
-        node.offer(ReplicaVerifier.Schedule.class, context.config().verification());
+        node.services().offer(ReplicaVerifier.Schedule.class, context.config().verification());
     }
 
     @Override
@@ -107,7 +107,7 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
                         .toList();
                 Refusal.unless(!voters.isEmpty(), "No voter is known to have a correct replica.");
                 NodeId source =
-                        voters.get(Math.floorMod(node.ports().randomness().nextLong(), voters.size()));
+                        voters.get(Math.floorMod(node.environment().randomness().nextLong(), voters.size()));
                 if (group.role() == Role.LEADER) {
                     control.store().transferLeadership(source).get();
                 }

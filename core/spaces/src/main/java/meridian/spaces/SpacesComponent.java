@@ -38,7 +38,7 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     @Override
     public RunningComponent start(SpacesConfig config, NodeContext node) throws InterruptedException {
         RunningSpaces spaces = new RunningSpaces(config, node);
-        node.offer(Spaces.class, spaces);
+        node.services().offer(Spaces.class, spaces);
         spaces.start(node.metrics());
         return spaces;
     }

@@ -18,7 +18,7 @@ class ReadLeasesTest {
     void the_setting_reaches_the_log_of_every_shard() {
         try (TestCluster cluster =
                 TestCluster.inRegions("eu").with(new SpacesComponent()).start()) {
-            Spaces spaces = cluster.node(0).use(Spaces.class);
+            Spaces spaces = cluster.node(0).services().use(Spaces.class);
             await(1, () -> spaces.survey().join().getRegionsCount());
             CreateSpaceRequest request = CreateSpaceRequest.newBuilder()
                     .setName("bank")

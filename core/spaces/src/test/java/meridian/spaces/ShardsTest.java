@@ -101,7 +101,13 @@ class ShardsTest {
     }
 
     private static List<ShardStatus> shards(TestCluster cluster) {
-        return cluster.node(0).use(Spaces.class).survey().join().getSpaces(1).getShardsList();
+        return cluster.node(0)
+                .services()
+                .use(Spaces.class)
+                .survey()
+                .join()
+                .getSpaces(1)
+                .getShardsList();
     }
 
     /** Returns the bytes that each node stores, once no shard is splitting or moving and they meet the condition. */

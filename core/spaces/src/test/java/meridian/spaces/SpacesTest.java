@@ -212,7 +212,7 @@ class SpacesTest {
     }
 
     private Spaces spaces(int node) {
-        return cluster.node(node).use(Spaces.class);
+        return cluster.node(node).services().use(Spaces.class);
     }
 
     private Store store(int node, String space) {

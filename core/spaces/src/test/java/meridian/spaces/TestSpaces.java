@@ -31,7 +31,7 @@ import meridian.testcluster.TestCluster;
 /** Uses the spaces of a cluster through the Java API of one node. */
 record TestSpaces(TestCluster cluster, int node) {
     Spaces api() {
-        return cluster.node(node).use(Spaces.class);
+        return cluster.node(node).services().use(Spaces.class);
     }
 
     /** Waits until the space is served from its home. All nodes must be up. */

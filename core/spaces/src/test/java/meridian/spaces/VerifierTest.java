@@ -16,7 +16,6 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
-import meridian.component.NodeReport;
 import meridian.component.Problem;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.store.GroupControl;
@@ -46,9 +45,7 @@ class VerifierTest {
             .start();
 
     private ComponentStatus status(int node) {
-        return Objects.requireNonNull(
-                ComponentStatus.allOf(cluster.node(node).use(NodeReport.class).status())
-                        .get("spaces"));
+        return Objects.requireNonNull(cluster.node(node).report().statuses().get("spaces"));
     }
 
     private List<String> problems(int node, String space) {
@@ -129,7 +126,7 @@ class VerifierTest {
 
     @Test
     void a_diverged_replica_serves_no_reads_and_no_snapshots_until_it_is_rebuilt() throws Exception {
-        GroupControl control = cluster.node(1).use(GroupControl.class);
+        GroupControl control = cluster.node(1).group();
         control.machine().markDiverged();
 
         assertThat(control.store()

@@ -49,8 +49,8 @@ final class GreetingService implements RunningComponent {
                 .description("Greetings that this node has served")
                 .register(node.metrics().registry());
         this.count = node.cluster().rpc(COUNT, _ -> details());
-        this.server =
-                new HttpServer(node.listen(port, CONNECTIONS_MAX), Map.of("GET /*", this::get, "PUT /*", this::put));
+        this.server = new HttpServer(
+                node.listeners().bind(port, CONNECTIONS_MAX), Map.of("GET /*", this::get, "PUT /*", this::put));
         node.jobs().onLeader("count", COUNT_INTERVAL, _ -> storeTotal());
         node.operations().handle(TotalCommand.OPERATION, _ -> Json.object().put("total", total().toUtf8()));
     }
@@ -74,7 +74,8 @@ final class GreetingService implements RunningComponent {
 
     private AdminResponse ifPermitted(
             AdminRequest request, Permission.Action action, Function<Bytes, AdminResponse> handler) {
-        boolean permitted = node.callers()
+        boolean permitted = node.access()
+                                .callers()
                                 .identify(
                                         request.token(),
                                         request.certified(),

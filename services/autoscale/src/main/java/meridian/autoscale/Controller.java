@@ -138,9 +138,9 @@ final class Controller implements AutoCloseable {
         scaler = null;
         Driver.Observation observed = current.driver.observe();
         List<Reading> readings = current.signals.read(observed);
-        long now = node.ports().clock().unixMillis();
+        long now = node.environment().clock().unixMillis();
         Scaler.Input input = new Scaler.Input(
-                TimeUnit.NANOSECONDS.toMillis(node.ports().ticker().nanos()),
+                TimeUnit.NANOSECONDS.toMillis(node.environment().ticker().nanos()),
                 Objects.requireNonNullElse(pool.desired(), observed.size()),
                 readings,
                 policy.scheduled(now),

@@ -69,7 +69,7 @@ final class Controllers implements AutoCloseable {
         Set<String> services = targets.stream()
                 .flatMap(each -> each.target().gatewayServices().stream())
                 .collect(Collectors.toSet());
-        node.find(GatewayLoad.class).ifPresent(gateway -> gateway.track(services, this::held));
+        node.services().find(GatewayLoad.class).ifPresent(gateway -> gateway.track(services, this::held));
         job.setInterval(targets.isEmpty() ? IDLE_INTERVAL : ACTIVE_INTERVAL);
         job.trigger();
     }

@@ -26,18 +26,18 @@ record Resources(
     static Resources of(NodeContext node, AutoscaleConfig config) {
         return new Resources(
                 node,
-                new ScaleState(node.state(), node.ports().clock()),
-                new Endpoints(config.endpoints(), node.ports().disk()),
+                new ScaleState(node.state(), node.environment().clock()),
+                new Endpoints(config.endpoints(), node.environment().disk()),
                 new Agent(node, config.process()),
                 node.cluster()
                         .rpc(
                                 Rpc.Spec.of("autoscale-gateway-load", String.class, GatewayLoad.Counters[].class),
-                                service ->
-                                        node
-                                                .find(GatewayLoad.class)
-                                                .flatMap(gateway -> gateway.counters(service))
-                                                .stream()
-                                                .toArray(GatewayLoad.Counters[]::new)));
+                                service -> node
+                                        .services()
+                                        .find(GatewayLoad.class)
+                                        .flatMap(gateway -> gateway.counters(service))
+                                        .stream()
+                                        .toArray(GatewayLoad.Counters[]::new)));
     }
 
     Site self() {
@@ -56,6 +56,6 @@ record Resources(
     }
 
     <T> T use(Class<T> type, String name) {
-        return node.find(type).orElseThrow(() -> new Refusal("the controller's node runs without " + name));
+        return node.services().find(type).orElseThrow(() -> new Refusal("the controller's node runs without " + name));
     }
 }

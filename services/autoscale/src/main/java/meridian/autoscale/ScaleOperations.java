@@ -232,7 +232,7 @@ final class ScaleOperations {
                         txn,
                         pool.withPaused(true),
                         new ScaleApi.Decision(
-                                node.ports().clock().unixMillis(),
+                                node.environment().clock().unixMillis(),
                                 node.cluster().self().node().name(),
                                 Objects.requireNonNullElse(pool.desired(), 0),
                                 resize.size(),

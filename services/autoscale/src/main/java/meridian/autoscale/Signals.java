@@ -47,7 +47,7 @@ final class Signals implements AutoCloseable {
     Signals(Resources resources, ScaleState.Entry entry) {
         this.resources = resources;
         this.target = entry.target();
-        this.ticker = resources.node().ports().ticker();
+        this.ticker = resources.node().environment().ticker();
         this.readers = target.policy().signals().stream()
                 .map(signal -> reader(signal, entry))
                 .toList();

@@ -15,11 +15,9 @@ import meridian.backup.repository.Repository;
 import meridian.base.Disk;
 import meridian.command.Failure;
 import meridian.component.BackupSource;
-import meridian.component.BackupSources;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
-import meridian.server.encryption.EncryptionConfig;
 import meridian.server.encryption.Keyring;
 import meridian.spaces.SpaceBackup;
 import org.slf4j.Logger;
@@ -32,8 +30,8 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
 
     /** @param kinds those that any node has */
     void run(Repository repository, Set<String> kinds) throws InterruptedException, ExecutionException {
-        Disk disk = node.ports().disk();
-        Optional<Keyring> keyring = node.find(EncryptionConfig.class).map(keys -> keys.readKeyring(disk));
+        Disk disk = node.environment().disk();
+        Optional<Keyring> keyring = node.settings().encryption().map(keys -> keys.readKeyring(disk));
         keyring.ifPresent(found -> {
             Refusal.unless(
                     found.dataKeyId().equals(node.encryption().keyId()),
@@ -70,11 +68,11 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
         disk.delete(scratch);
         disk.createFolders(scratch);
         disk.hide(scratch);
-        try (BackupWriter writer = new BackupWriter(repository, scratch.resolve("index"), node.ports(), meter)) {
+        try (BackupWriter writer = new BackupWriter(repository, scratch.resolve("index"), node.environment(), meter)) {
             boolean incremental =
                     writer.reuseExisting(task.kind() == Task.Kind.FULL_BACKUP ? Duration.ZERO : config.fullEvery());
             Set<String> elsewhere = new TreeSet<>(kinds);
-            for (BackupSource source : node.use(BackupSources.class).all()) {
+            for (BackupSource source : node.report().backupSources()) {
                 elsewhere.remove(source.kind());
                 if (source.kind().equals(SpaceBackup.KIND)) {
                     writer.add(source);

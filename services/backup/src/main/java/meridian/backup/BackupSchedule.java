@@ -51,7 +51,7 @@ final class BackupSchedule {
         this.state = state;
         this.runner = runner;
         this.config = config;
-        this.startNanos = node.ports().ticker().nanos();
+        this.startNanos = node.environment().ticker().nanos();
         this.job = node.jobs().every("schedule", FIRST_POLL, this::poll);
         node.jobs().onLeader("verify", verifyDelay(), _ -> verifyIfDue());
     }
@@ -84,20 +84,20 @@ final class BackupSchedule {
             newest = Instant.EPOCH;
             damaged = Optional.empty();
             error = "";
-        } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_POLL) < 0) {
+        } else if (node.environment().ticker().since(startNanos).compareTo(FIRST_POLL) < 0) {
             return;
         }
         boolean unused = config.get().to().isEmpty();
         job.setInterval(unused ? Jobs.UNTIL_TRIGGERED : POLL_INTERVAL);
         if (unused
-                || node.isRestoring()
+                || node.restore().isPending()
                 || state.task.get().filter(state::isActive).isPresent()) {
             return;
         }
         try {
             startIfDue(
                     config.get().every(),
-                    Instant.ofEpochMilli(node.ports().clock().unixMillis()));
+                    Instant.ofEpochMilli(node.environment().clock().unixMillis()));
             error = "";
         } catch (RuntimeException e) {
             error = String.valueOf(e.getMessage());
@@ -138,10 +138,10 @@ final class BackupSchedule {
     /** Reading marks a damaged file. The schedule then finds the mark, reports it, and starts a backup that replaces the file. */
     private void verifyIfDue() {
         BackupConfig current = config.get();
-        long now = node.ports().clock().unixMillis();
+        long now = node.environment().clock().unixMillis();
         if (current.to().isEmpty()
                 || current.verifyEvery().isZero()
-                || node.ports().ticker().since(startNanos).compareTo(verifyDelay()) < 0
+                || node.environment().ticker().since(startNanos).compareTo(verifyDelay()) < 0
                 || now - state.verifiedMillis.get().orElse(0L)
                         < current.verifyEvery().toMillis()) {
             return;
@@ -152,7 +152,7 @@ final class BackupSchedule {
                 .findFirst()
                 .filter(backup -> !repository.isKnownToBeDamaged(backup))
                 .ifPresent(backup -> {
-                    Meter meter = new Meter(node.ports().ticker(), current::rate, () -> false);
+                    Meter meter = new Meter(node.environment().ticker(), current::rate, () -> false);
                     try {
                         repository.manifest(backup).stored().forEach(item -> repository.verify(item, meter::read));
                     } catch (Failure e) {

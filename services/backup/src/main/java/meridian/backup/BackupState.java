@@ -56,8 +56,8 @@ final class BackupState {
                 .map(KeyValue::value)
                 .orElseGet(() ->
                         state.transact(txn -> txn.get(key).map(KeyValue::value).orElseGet(() -> {
-                            Bytes drawn = Bytes.utf8(
-                                    Long.toHexString(node.ports().randomness().nextLong()));
+                            Bytes drawn = Bytes.utf8(Long.toHexString(
+                                    node.environment().randomness().nextLong()));
                             txn.put(key, drawn);
                             return drawn;
                         })));
@@ -82,10 +82,11 @@ final class BackupState {
 
     /** Assigns a new task to this node, and returns its id. */
     String begin(Task.Kind kind, BackupApi.@Nullable RestoreItem item) {
-        String id = Backup.name(Instant.ofEpochMilli(node.ports().clock().unixMillis()), self);
+        String id = Backup.name(Instant.ofEpochMilli(node.environment().clock().unixMillis()), self);
         state.catchUp();
         state.update(txn -> {
-            boolean restoring = node.isRestoring() && clusterRestored.get(txn).isEmpty();
+            boolean restoring =
+                    node.restore().isPending() && clusterRestored.get(txn).isEmpty();
             Refusal.unless(
                     restoring == (kind == Task.Kind.RESTORE_CLUSTER),
                     restoring ? PendingRestore.MESSAGE : "The restore has ended.");

@@ -11,9 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.component.BackupSource;
-import meridian.component.BackupSources;
 import meridian.component.NodeContext;
-import meridian.component.PendingRestore;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
 import meridian.spaces.SpaceBackup;
@@ -27,7 +25,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private BackupSource source(String kind) {
-        return node.use(BackupSources.class).all().stream()
+        return node.report().backupSources().stream()
                 .filter(each -> each.kind().equals(kind))
                 .findFirst()
                 .orElseThrow(() -> new Refusal(
@@ -36,9 +34,8 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
 
     /** All but the spaces, which the nodes started with. An item that fails does not hold up the others. */
     void restoreCluster(BackupConfig config) throws InterruptedException {
-        RestoreSource from =
-                RestoreSource.JSON.decode().apply(node.use(PendingRestore.class).description());
-        Repository repository = from.open(config.to(), node.ports().disk());
+        RestoreSource from = RestoreSource.JSON.decode().apply(node.restore().description());
+        Repository repository = from.open(config.to(), node.environment().disk());
         List<Manifest.Item> missing = repository.manifest(repository.find(from.backup())).stored().stream()
                 .filter(item -> !item.kind().equals(SpaceBackup.KIND)
                         && state.restored(item).get().isEmpty())

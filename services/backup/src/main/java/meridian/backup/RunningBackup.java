@@ -121,7 +121,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         Instant last = lastGood();
         boolean none = last.equals(Instant.EPOCH);
         String time = last.truncatedTo(ChronoUnit.SECONDS).toString();
-        ComponentStatus status = (node.isRestoring()
+        ComponentStatus status = (node.restore().isPending()
                         ? new ComponentStatus(
                                 ComponentStatus.State.STARTING, "restoring the cluster: see meridian backup status")
                         : config.to()

@@ -14,9 +14,7 @@ import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.command.Failure;
 import meridian.component.BackupSource;
-import meridian.component.BackupSources;
 import meridian.component.NodeContext;
-import meridian.component.PendingRestore;
 import meridian.raft.Failures;
 import meridian.raft.Role;
 import meridian.server.Refusal;
@@ -53,19 +51,20 @@ final class TaskRunner implements AutoCloseable {
                 .rpc(
                         Rpc.Spec.of("backup-report", Boolean.class, Report.class),
                         _ -> new Report(
-                                node.use(BackupSources.class).all().stream()
+                                node.report().backupSources().stream()
                                         .map(BackupSource::kind)
                                         .toList(),
                                 meter.map(Meter::progress).orElse(BackupApi.Progress.NONE)));
-        this.job = node.jobs().every("task", node.isRestoring() ? RESTORE_INTERVAL : Jobs.UNTIL_TRIGGERED, this::run);
+        this.job = node.jobs()
+                .every("task", node.restore().isPending() ? RESTORE_INTERVAL : Jobs.UNTIL_TRIGGERED, this::run);
         this.unwatch = node.state().watch(BackupState.TASKS, this::stateChanged);
     }
 
     private synchronized void stateChanged() {
         String before = assigned;
         assigned = state.own().map(Task::id).orElse("");
-        if (node.isRestoring() && state.clusterRestored.get().isPresent()) {
-            node.use(PendingRestore.class).finish();
+        if (node.restore().isPending() && state.clusterRestored.get().isPresent()) {
+            node.restore().finish();
             job.setInterval(Jobs.UNTIL_TRIGGERED);
         }
         if (!assigned.equals(before)) {
@@ -76,7 +75,7 @@ final class TaskRunner implements AutoCloseable {
     /** This node's destination. */
     Repository repository() {
         Repository repository = new Repository(
-                config.get().requireDestination().open(node.ports().disk()), node.encryption());
+                config.get().requireDestination().open(node.environment().disk()), node.encryption());
         synchronized (claiming) {
             repository.claim(state.lineage());
         }
@@ -91,7 +90,7 @@ final class TaskRunner implements AutoCloseable {
     }
 
     private void run() throws InterruptedException {
-        if (node.isRestoring()
+        if (node.restore().isPending()
                 && node.store().group().role() == Role.LEADER
                 && state.task.get().filter(state::isActive).isEmpty()) {
             state.begin(Task.Kind.RESTORE_CLUSTER, null);
@@ -107,7 +106,8 @@ final class TaskRunner implements AutoCloseable {
     }
 
     private void attempt(Task task) throws InterruptedException {
-        Meter counting = new Meter(node.ports().ticker(), () -> config.get().rate(), () -> !assigned.equals(task.id()));
+        Meter counting =
+                new Meter(node.environment().ticker(), () -> config.get().rate(), () -> !assigned.equals(task.id()));
         meter = Optional.of(counting);
         try {
             execute(task, counting);

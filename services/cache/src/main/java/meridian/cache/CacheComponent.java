@@ -26,7 +26,6 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
@@ -106,14 +105,14 @@ public final class CacheComponent implements Component<CacheConfig> {
                             + (heap >> 20) + " MiB: lower it, or give the node a larger heap.");
         }
         Path folder = node.folder().resolve(name());
-        PersistentCache.requireMatchingFiles(node.ports().disk(), folder, config.persistence(), config.shards());
+        PersistentCache.requireMatchingFiles(node.environment().disk(), folder, config.persistence(), config.shards());
         AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
         ReplicatedLibraries libraries = new ReplicatedLibraries(node.state());
         CacheServer server = new CacheServer(
                 config,
                 libraries,
-                node.ports(),
-                sockets -> node.listen(sockets, config.port(), CacheServer.CONNECTIONS_MAX),
+                node.environment(),
+                sockets -> node.listeners().bind(sockets, config.port(), CacheServer.CONNECTIONS_MAX, Optional.empty()),
                 loop -> {
                     CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
                     access.set(rules);
@@ -123,7 +122,7 @@ public final class CacheComponent implements Component<CacheConfig> {
                 (threads, listener, around, caches) -> CacheCluster.over(
                         around,
                         caches,
-                        config.layout(node.use(NodeLocality.class)),
+                        config.layout(node.locality()),
                         new CacheCluster.Surroundings(
                                 node,
                                 folder,
@@ -139,14 +138,14 @@ public final class CacheComponent implements Component<CacheConfig> {
             server.cluster().use();
         }
         LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
-        node.offer(CacheClient.class, client);
+        node.services().offer(CacheClient.class, client);
         node.access().onChange(server.cluster()::pollSoon);
 
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));
         CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,
-                node.find(CacheVerifier.class),
+                node.services().find(CacheVerifier.class),
                 libraries,
                 config.memory(),
                 Map.of("GET /keys", new AdminAuth(node).forUsers(new CacheKeysPage(client))));

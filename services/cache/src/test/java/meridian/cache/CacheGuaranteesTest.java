@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import meridian.cache.cli.RespClient;
 import meridian.cluster.SystemState;
-import meridian.store.GroupControl;
 import meridian.testcluster.Http;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,7 +98,7 @@ class CacheGuaranteesTest {
     }
 
     private static String stored(CacheNodes nodes) {
-        return new SystemState(nodes.cluster().node(0).use(GroupControl.class), "cache")
+        return new SystemState(nodes.cluster().node(0).group(), "cache")
                 .texts("")
                 .keySet()
                 .toString();

@@ -3,7 +3,6 @@ package meridian.cache;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import meridian.cache.cli.RespClient;
-import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
@@ -33,11 +32,7 @@ record CacheNodes(TestCluster cluster) implements AutoCloseable {
 
     /** The cache's status, as JSON. */
     String status(int node) {
-        return cluster.node(node)
-                .use(NodeReport.class)
-                .status()
-                .at("/components/cache")
-                .toString();
+        return cluster.node(node).report().status().at("/components/cache").toString();
     }
 
     void awaitStatus(int node, String regex) {

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
 import meridian.base.NodeId;
 import meridian.component.Component;
 import meridian.component.NodeContext;
-import meridian.component.NodeReport;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.raft.Role;
@@ -65,7 +64,7 @@ class FailureStatusTest {
     }
 
     private static String status(NodeContext node) {
-        return node.use(NodeReport.class).status().at("/components/cache").toString();
+        return node.report().status().at("/components/cache").toString();
     }
 
     @Test

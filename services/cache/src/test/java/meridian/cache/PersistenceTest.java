@@ -200,7 +200,7 @@ class PersistenceTest {
             backup.restore(node, "keys", "keys");
             assertThat(nodes.request(0, "scard", "s")).startsWith("-LOADING");
             assertThat(nodes.request(0, "info")).contains("loading:1");
-            node.use(PendingRestore.class).finish();
+            node.restore().finish();
 
             assertThat(nodes.request(0, "pexpiretime", "large")).isEqualTo(":9000000000000");
             assertThat(nodes.request(0, "zscore", "z", "17")).isEqualTo("$17");

@@ -13,7 +13,6 @@ import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import meridian.cache.cli.RespClient;
 import meridian.component.BackupSource;
-import meridian.component.BackupSources;
 import meridian.component.NodeContext;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.MemoryBackup;
@@ -138,7 +137,7 @@ class PersistentClusterTest {
             int primary = primary(nodes);
             NodeContext replica = nodes.cluster().node((primary + 1) % 3);
             MemoryBackup backup = new MemoryBackup("cache").take(replica);
-            BackupSource source = replica.use(BackupSources.class).all().stream()
+            BackupSource source = replica.report().backupSources().stream()
                     .filter(each -> each.kind().equals("cache"))
                     .findFirst()
                     .orElseThrow();

@@ -37,8 +37,8 @@ public final class CoordinationComponent implements Component<CoordinationConfig
     @Override
     public RunningComponent start(CoordinationConfig config, NodeContext node) {
         Coordination coordination =
-                Coordination.open(node.store(), config, node.ports().randomness());
-        node.offer(Coordination.class, coordination);
+                Coordination.open(node.store(), config, node.environment().randomness());
+        node.services().offer(Coordination.class, coordination);
         AdminHandler locks = new AdminAuth(node).forUsers(new LocksPage(node.store())::list);
         return new RunningComponent() {
             @Override

@@ -33,7 +33,7 @@ final class ApplicationRoutes {
         this.limits = limits;
         this.node = node;
         // Apart from the gateway's own state, so that following it does not load the purges.
-        this.state = node.of("routes").state();
+        this.state = new SystemState(node.group(), "routes");
     }
 
     /** @throws IllegalArgumentException as {@link GatewayFragment#merge} */

@@ -103,7 +103,10 @@ final class CdnPlanner implements AutoCloseable {
             return new HttpCache(
                     config,
                     new HttpCache.Host(
-                            folder.resolve("meridian-http-cache"), context.ports(), isDiskFull, node.isPresent()));
+                            folder.resolve("meridian-http-cache"),
+                            context.environment(),
+                            isDiskFull,
+                            node.isPresent()));
         } catch (UncheckedIOException e) {
             throw new IllegalArgumentException("cache: cannot use " + folder + ": " + e.getMessage(), e);
         }
@@ -134,8 +137,8 @@ final class CdnPlanner implements AutoCloseable {
         Path own = folder.resolve("acme");
         AcmeStore store = node.<AcmeStore>map(
                         it -> new AcmeStore.InCluster(it.context().state()))
-                .orElseGet(() -> new AcmeStore.InFolder(context.ports().disk(), own));
-        return new AcmeCertificate(config, store, own, context.ports());
+                .orElseGet(() -> new AcmeStore.InFolder(context.environment().disk(), own));
+        return new AcmeCertificate(config, store, own, context.environment());
     }
 
     /** @throws IllegalArgumentException if the configuration needs a node, and there is none */
@@ -150,7 +153,7 @@ final class CdnPlanner implements AutoCloseable {
     }
 
     Optional<ObjectSource> objects() {
-        return node.flatMap(it -> it.context().find(ObjectSource.class));
+        return node.flatMap(it -> it.context().services().find(ObjectSource.class));
     }
 
     /** The gateway's name in Cache-Status. */

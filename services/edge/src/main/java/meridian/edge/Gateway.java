@@ -49,7 +49,7 @@ public final class Gateway implements AutoCloseable {
 
     private Gateway(GatewayConfig config, GatewayContext context) {
         this.context = context;
-        this.ports = context.ports();
+        this.ports = context.environment();
         this.config = config;
         this.loops = Loops.start(config.loops(), context.loops());
         this.planner = new Planner(context, loops, config);

@@ -87,7 +87,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         AccessControl access = node.access();
         // Also without a gateway, since any node takes purges and is asked to confirm them.
         GatewayNode host = new GatewayNode(node);
-        node.offer(GatewayLoad.class, host.scaled());
+        node.services().offer(GatewayLoad.class, host.scaled());
         CacheOperations cache = CacheOperations.of(host);
         node.operations().handle(CacheOperations.PURGE, cache::purge);
         node.operations()
@@ -96,14 +96,15 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                         request -> cache.describe(request.path("url").asText()));
         Map<Discovery.By, EndpointResolver> resolvers = new EnumMap<>(Discovery.By.class);
         resolvers.put(Discovery.By.STORE, new StoreDirectory(node.store()));
-        node.find(ServiceDirectory.class)
+        node.services()
+                .find(ServiceDirectory.class)
                 .ifPresent(directory -> resolvers.put(Discovery.By.REGISTRY, new RegistryResolver(directory)));
         GatewayContext context = new GatewayContext(
-                node.ports(),
+                node.environment(),
                 resolvers,
                 node.metrics(),
                 Optional.of(node.loops()),
-                node.find(Tracer.class),
+                node.services().find(Tracer.class),
                 Optional.of(
                         token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))),
                 Optional.of(host));

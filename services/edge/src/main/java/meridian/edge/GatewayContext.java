@@ -19,7 +19,7 @@ import meridian.server.trace.TracingConfig;
  * @param node empty for a standalone gateway
  */
 public record GatewayContext(
-        Environment ports,
+        Environment environment,
         Map<Discovery.By, EndpointResolver> directories,
         Metrics metrics,
         Optional<EventLoops> loops,
@@ -28,11 +28,11 @@ public record GatewayContext(
         Optional<GatewayNode> node) {
     /** For a standalone gateway. */
     public static GatewayContext alone() {
-        Environment ports = Environment.ofMachine();
+        Environment environment = Environment.ofMachine();
         return new GatewayContext(
-                ports,
+                environment,
                 Map.of(),
-                new Metrics(ports.ticker()),
+                new Metrics(environment.ticker()),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -42,11 +42,11 @@ public record GatewayContext(
     /** The caller closes its tracer. */
     public GatewayContext traced(TracingConfig config) {
         return new GatewayContext(
-                ports,
+                environment,
                 directories,
                 metrics,
                 loops,
-                config.open(Map.of("service.name", "meridian-gateway"), ports),
+                config.open(Map.of("service.name", "meridian-gateway"), environment),
                 users,
                 node);
     }

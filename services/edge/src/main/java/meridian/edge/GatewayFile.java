@@ -44,7 +44,7 @@ public final class GatewayFile implements AutoCloseable {
      * @throws UncheckedIOException if the file cannot be read
      */
     public static GatewayFile follow(Path file, GatewayContext context) {
-        Disk disk = context.ports().disk();
+        Disk disk = context.environment().disk();
         Bytes content = Bytes.wrap(disk.read(file));
         GatewayFile followed = new GatewayFile(file, content, Gateway.start(parse(file, content), context), disk);
         followed.looking.scheduleWithFixedDelay(followed::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.component.NodeContext;
-import meridian.component.PortOffset;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
@@ -28,15 +27,14 @@ record GatewayFragment(
      * @throws IllegalArgumentException if a text is invalid or exceeds the limits, or two define the same name
      */
     static GatewayConfig merge(String base, Collection<String> fragments, StoredLimits limits, NodeContext node) {
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         GatewayFragment all = fragments.stream()
                 .map(text -> limits.parse(text, disk, GatewayFragment::read))
                 .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = limits.parse(base, disk, GatewayConfig::read);
         limits.requireBuckets(own.routes(), all.routes());
-        GatewayConfig merged =
-                own.with(all.withPortOffset(node.use(PortOffset.class).get())
-                        .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        GatewayConfig merged = own.with(all.withPortOffset(node.settings().portOffset(node.store()))
+                .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
         StoredLimits.requireMemory(merged, Runtime.getRuntime().maxMemory());
         return merged;
     }

@@ -23,7 +23,7 @@ public final class GatewayNode {
 
     GatewayNode(NodeContext node) {
         this.node = node;
-        this.tiers = new Tiers(node.links(), node.cluster(), node.ports());
+        this.tiers = new Tiers(node.links(), node.cluster(), node.environment());
         this.purges = new PurgeLog(node);
     }
 

@@ -91,12 +91,12 @@ final class Planner implements AutoCloseable {
     private record Written(AccessLogConfig config, AccessLog log) {}
 
     Planner(GatewayContext context, Loops loops, GatewayConfig first) {
-        this.ports = context.ports();
+        this.ports = context.environment();
         this.tracer = context.tracer();
         this.metrics = new GatewayMetrics(context.metrics().registry());
         this.cdn = new CdnPlanner(context);
         this.tiers = context.node().map(GatewayNode::tiers);
-        this.subjects = context.node().flatMap(node -> node.context().find(Subjects.class));
+        this.subjects = context.node().flatMap(node -> node.context().services().find(Subjects.class));
         this.scaled = context.node().map(GatewayNode::scaled);
         this.serving = first;
         this.guardPorts = new meridian.edge.guard.Ports(
@@ -105,7 +105,7 @@ final class Planner implements AutoCloseable {
         this.directories = new EnumMap<>(Discovery.By.class);
         directories.putAll(context.directories());
         directories.put(Discovery.By.DNS, names);
-        directories.put(Discovery.By.KUBERNETES, new KubernetesResolver(first.kubernetes(), context.ports()));
+        directories.put(Discovery.By.KUBERNETES, new KubernetesResolver(first.kubernetes(), context.environment()));
     }
 
     /** @throws IllegalArgumentException if a configured resource is unavailable */

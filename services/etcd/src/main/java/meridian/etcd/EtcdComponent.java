@@ -63,23 +63,24 @@ public final class EtcdComponent implements Component<EtcdConfig> {
 
     @Override
     public RunningComponent start(EtcdConfig config, NodeContext node) {
-        EtcdMetrics metrics = new EtcdMetrics(node.metrics(), node.store(), node.ports());
-        Spaces spaces = node.use(Spaces.class);
+        EtcdMetrics metrics = new EtcdMetrics(node.metrics(), node.store(), node.environment());
+        Spaces spaces = node.services().use(Spaces.class);
         EtcdServer etcdServer = PortOwner.claim(
                 "client.listen",
                 config.port().listen(),
                 () -> new EtcdServer(
                         Sockets.on(node.loops()),
                         config,
-                        node.clusterName(),
+                        node.locality().cluster(),
                         node.store(),
-                        node.use(Coordination.class),
+                        node.services().use(Coordination.class),
                         metrics,
                         node.audit(),
                         Optional.of(node)));
-        Coordination recipes = node.use(Coordination.class);
+        Coordination recipes = node.services().use(Coordination.class);
         ServedSpaces served = new ServedSpaces(
-                etcdServer, store -> recipes.openForSpace(store, node.ports().randomness()));
+                etcdServer,
+                store -> recipes.openForSpace(store, node.environment().randomness()));
         // Before the port opens, or the first clients would find no spaces.
         spaces.listen(served);
         try {

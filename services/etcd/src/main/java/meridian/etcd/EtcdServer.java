@@ -106,8 +106,8 @@ public final class EtcdServer implements AutoCloseable {
         this.blocking = new BlockingThreads(config.limits());
         this.cluster = cluster;
         this.audit = audit;
-        this.tracer = node.flatMap(each -> each.find(Tracer.class));
-        Optional<Spaces> spaces = node.map(each -> each.use(Spaces.class));
+        this.tracer = node.flatMap(each -> each.services().find(Tracer.class));
+        Optional<Spaces> spaces = node.map(each -> each.services().use(Spaces.class));
         this.unsent = new UnsentResponses(config.limits().responseBytes());
         this.router =
                 new SpaceRouter(name -> spaces.filter(all -> all.exists(name) && !name.startsWith(Spaces.INTERNAL))
@@ -117,7 +117,8 @@ public final class EtcdServer implements AutoCloseable {
         this.large = new LargeRequests(node.map(NodeContext::access), first.interceptor, audit);
         Identity identity = new Identity(cluster, store);
         common.add(new AuthService(identity).definition(first.interceptor));
-        common.add(new AccessService(node.map(each -> each.use(ResourceKinds.class))).definition(first.interceptor));
+        common.add(new AccessService(node.map(each -> ResourceKinds.of(each.report().components().stream())))
+                .definition(first.interceptor));
         spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
         node.ifPresent(each -> common.add(new OperationsService(each.operations()).definition(first.interceptor)));
         this.server = server(first, config.port().listen().port());

@@ -22,7 +22,6 @@ import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectMetadata;
@@ -185,10 +184,7 @@ record FilesPages(
         PortConfig reached = port.listen().isLoopback()
                 ? port
                 : new PortConfig(
-                        new Address(
-                                node.use(NodeLocality.class).host(),
-                                port.listen().port()),
-                        port.tls());
+                        new Address(node.locality().host(), port.listen().port()), port.tls());
         return Json.object()
                 .put(
                         "url",

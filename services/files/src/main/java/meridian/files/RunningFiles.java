@@ -80,25 +80,25 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         this.node = node;
         String masterKey = config.masterKey()
                 .map(file -> Refusal.unlessReadable(
-                        "files.master-key", file, node.ports().disk(), RunningFiles::masterKey))
+                        "files.master-key", file, node.environment().disk(), RunningFiles::masterKey))
                 .orElse("");
-        first = node.use(GroupControl.class);
-        Spaces spaces = node.use(Spaces.class);
+        first = node.group();
+        Spaces spaces = node.services().use(Spaces.class);
         metadata = new MetadataSpace(spaces);
         volumes = new Volumes(
                 node.folder().resolve("files"),
-                node.ports().disk(),
+                node.environment().disk(),
                 node.diskAlarm().reserve());
         meta = new MetaStore(metadata::store);
         ObjectStore objects = new ObjectStore(
                 meta,
                 new Blobs(volumes, node.links(), this::members),
-                new WriterEpochs(meta, node.links().self(), node.ports()),
-                node.ports(),
+                new WriterEpochs(meta, node.links().self(), node.environment()),
+                node.environment(),
                 new BodyEncryption(node.encryption(), false));
         S3Access access = new S3Access(
                 this,
-                node.ports().clock(),
+                node.environment().clock(),
                 key -> key.under(masterKey),
                 new DefaultKeys(config.extraKeys(), config.port().isOpen()));
         backups = new BucketSource(node, objects, metadata);
@@ -111,7 +111,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 metadata,
                 node,
                 config,
-                new PendingUploads(node.ports().ticker()));
+                new PendingUploads(node.environment().ticker()));
         server = config.startup() != Startup.NEVER
                 ? Optional.of(listen(new S3Handler(
                         objects,
@@ -129,8 +129,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
             notifier.start(node.jobs(), metadata::group);
         });
         spaces.listen(metadata);
-        node.offer(ObjectSource.class, new LocalObjects(objects, metadata));
-        server.ifPresent(_ -> node.offer(Buckets.class, new LocalBuckets(objects, metadata, access, config.port())));
+        node.services().offer(ObjectSource.class, new LocalObjects(objects, metadata));
+        server.ifPresent(
+                _ -> node.services().offer(Buckets.class, new LocalBuckets(objects, metadata, access, config.port())));
         if (config.startup() == Startup.ALWAYS) {
             opener.start();
         }
@@ -168,8 +169,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     private StreamingServer listen(S3Handler handler) {
         return new StreamingServer(
-                node.listen(config.port(), StreamingServer.CONNECTIONS_MAX),
-                node.ports().ticker(),
+                node.listeners().bind(config.port(), StreamingServer.CONNECTIONS_MAX),
+                node.environment().ticker(),
                 config.requestsMax(),
                 READ_TIMEOUT,
                 handler.andThen(exchange -> {
@@ -212,7 +213,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     @Override
     public void open() {
-        S3Error.ServiceUnavailable.unless(!node.isRestoring(), PendingRestore.MESSAGE);
+        S3Error.ServiceUnavailable.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
         metadata.open();
     }
 

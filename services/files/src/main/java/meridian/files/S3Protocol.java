@@ -82,6 +82,6 @@ final class S3Protocol implements ClientProtocol {
 
     @Override
     public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
-        options.apply(BUCKET).forEach(node.use(Buckets.class)::create);
+        options.apply(BUCKET).forEach(node.services().use(Buckets.class)::create);
     }
 }

@@ -127,7 +127,8 @@ class EncryptedObjectsTest {
                         .sourceKey("secret")
                         .destinationBucket(BOX)
                         .destinationKey("copy")));
-        assertThat(cluster.node(0).use(ObjectSource.class).find(BOX, "secret")).isEmpty();
+        assertThat(cluster.node(0).services().use(ObjectSource.class).find(BOX, "secret"))
+                .isEmpty();
     }
 
     @Test

@@ -286,6 +286,6 @@ final class Attempt {
     }
 
     private long now() {
-        return resources.node().ports().clock().unixMillis();
+        return resources.node().environment().clock().unixMillis();
     }
 }

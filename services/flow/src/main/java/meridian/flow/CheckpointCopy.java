@@ -61,7 +61,7 @@ final class CheckpointCopy {
                 .orElseThrow(() -> new Refusal("It has not started yet."));
         WorkerApi.Checkpoint checkpoint =
                 state.checkpoint(name()).get().orElseThrow(() -> new Refusal("It has no checkpoint yet."));
-        long age = resources.node().ports().clock().unixMillis() - checkpoint.openSinceMillis();
+        long age = resources.node().environment().clock().unixMillis() - checkpoint.openSinceMillis();
         Refusal.unless(
                 !resources.config().mayHaveTimedOut(age)
                         && state.settled(deployed)
@@ -145,7 +145,7 @@ final class CheckpointCopy {
     private List<SavedPipeline.File> files(WorkerApi.Checkpoint checkpoint) {
         String folder =
                 Resources.folder(name()).path() + "/" + checkpoint.attempt() + "/chk-" + checkpoint.number() + "/";
-        resources.node().use(ObjectSource.class).catchUp();
+        resources.node().services().use(ObjectSource.class).catchUp();
         List<String> keys = resources.buckets().list(Buckets.SYSTEM, folder, "", FILES_MAX);
         Refusal.unless(keys.size() < FILES_MAX, "Its checkpoint has too many files.");
         // Flink deletes the metadata first. If that is still there, the listing was complete.
@@ -158,6 +158,7 @@ final class CheckpointCopy {
     private ObjectSource.StoredObject object(String key) {
         return resources
                 .node()
+                .services()
                 .use(ObjectSource.class)
                 .find(Buckets.SYSTEM, key)
                 .orElseThrow(() -> new UncheckedIOException(new NoSuchFileException(key)));

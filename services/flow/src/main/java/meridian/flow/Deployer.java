@@ -121,7 +121,7 @@ final class Deployer {
         return previous.filter(old -> old.equals(create.apply(old.number(), old.millis())))
                 .orElseGet(() -> create.apply(
                         previous.map(Version::number).orElse(0) + 1,
-                        node.ports().clock().unixMillis()));
+                        node.environment().clock().unixMillis()));
     }
 
     private void save(String name, Optional<Deployment> before, Version version, boolean keepsState) {

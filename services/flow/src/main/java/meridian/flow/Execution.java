@@ -55,7 +55,7 @@ final class Execution implements Supervisor.Program {
         supervisor.complete(Supervisor.start(
                 new Supervisor.Settings("flow-" + deployed.name(), workers.memoryBytesMax(), POLL_INTERVAL),
                 this,
-                resources.node().ports()));
+                resources.node().environment()));
     }
 
     Deployment deployment() {
@@ -265,7 +265,7 @@ final class Execution implements Supervisor.Program {
     }
 
     private boolean isCheckpointOverdue() {
-        long due = resources.node().ports().clock().unixMillis()
+        long due = resources.node().environment().clock().unixMillis()
                 - deployed.pipeline().checkpoint().plus(CHECKPOINT_DELAY_MAX).toMillis();
         return resources
                 .state()

@@ -60,7 +60,7 @@ record FlowMetrics(Resources resources, Map<String, Runner> runners) {
                             .get()
                             .ifPresent(last -> ages.put(
                                     label(deployed),
-                                    (resources.node().ports().clock().unixMillis() - last.millis()) / 1e3)));
+                                    (resources.node().environment().clock().unixMillis() - last.millis()) / 1e3)));
                     return ages;
                 });
     }

@@ -112,7 +112,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
 
     private boolean change(UserApi.Request request, String name, UnaryOperator<Deployment> change) {
         Deployment before = pipeline(request, name, Action.ADMIN).deployment();
-        Refusal.unless(!node.isRestoring(), PendingRestore.MESSAGE);
+        Refusal.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
         state.update(txn -> state.replace(txn, Optional.of(before), change.apply(before)));
         return true;
     }

@@ -81,7 +81,8 @@ final class KeyAccess {
             return "the key exceeds " + KEY_LENGTH_MAX + " characters";
         }
         if (output instanceof Output.Cache(String prefix, Optional<Duration> ttl)) {
-            node.use(CacheClient.class)
+            node.services()
+                    .use(CacheClient.class)
                     .write(
                             caller,
                             entries.stream()

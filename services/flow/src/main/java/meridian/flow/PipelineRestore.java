@@ -39,7 +39,7 @@ record PipelineRestore(Resources resources) implements RestoreFilter {
                         state.update(txn -> state.mark(name, key).put(txn, value)));
         WorkerApi.Checkpoint checkpoint = saved.checkpoint();
         String writer = resources.randomId();
-        long now = resources.node().ports().clock().unixMillis();
+        long now = resources.node().environment().clock().unixMillis();
         state.update(txn -> {
             state.fence(name).put(txn, saved.fence());
             state.writer(name).put(txn, writer);

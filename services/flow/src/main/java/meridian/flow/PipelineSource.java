@@ -77,7 +77,7 @@ record PipelineSource(Resources resources) implements BackupSource {
 
     /** A checkpoint that was under way at the suspension still completes, and replaces the one that is being copied. */
     private void copyUntilCurrent(List<CheckpointCopy> copies, Items items) {
-        Ticker ticker = resources.node().ports().ticker();
+        Ticker ticker = resources.node().environment().ticker();
         long start = ticker.nanos();
         List<CheckpointCopy> outdated = List.copyOf(copies);
         for (int round = 1; !outdated.isEmpty(); round++) {
@@ -99,7 +99,7 @@ record PipelineSource(Resources resources) implements BackupSource {
     }
 
     private void suspendCheckpoints(Duration duration) {
-        long until = resources.node().ports().clock().unixMillis() + duration.toMillis();
+        long until = resources.node().environment().clock().unixMillis() + duration.toMillis();
         resources
                 .state()
                 .update(txn -> resources.state().checkpointsSuspendedUntil().put(txn, until));

@@ -22,7 +22,6 @@ import meridian.component.Buckets;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.component.ObjectSource;
 import meridian.component.Topics;
 import meridian.pipeline.Connection;
@@ -36,6 +35,7 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
+import meridian.server.TlsFiles;
 
 /** The topics, buckets, spaces and connections that pipelines use. */
 record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys) {
@@ -56,12 +56,14 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     }
 
     Topics topics() {
-        return node.find(Topics.class)
+        return node.services()
+                .find(Topics.class)
                 .orElseThrow(() -> new Refusal("Pipelines need Kafka on this node: see kafka.startup."));
     }
 
     Buckets buckets() {
-        return node.find(Buckets.class)
+        return node.services()
+                .find(Buckets.class)
                 .orElseThrow(() -> new Refusal("Pipelines need object storage on this node: see files.startup."));
     }
 
@@ -119,8 +121,9 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                                         .filter(_ -> !pending.contains("spaces/" + output.space()));
                             case Output.Cache _ ->
                                 Optional.of("this node runs no cache")
-                                        .filter(_ ->
-                                                node.find(CacheClient.class).isEmpty());
+                                        .filter(_ -> node.services()
+                                                .find(CacheClient.class)
+                                                .isEmpty());
                             case Output.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
                             case Output.Topic _, Output.Files _ -> Optional.<String>empty();
                         })
@@ -171,7 +174,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                 .map(Pipeline.Function::jar)
                 .distinct()
                 .map(jar -> {
-                    ObjectSource objects = node.use(ObjectSource.class);
+                    ObjectSource objects = node.services().use(ObjectSource.class);
                     objects.catchUp();
                     ObjectSource.StoredObject object = objects.find(jar.bucket(), jar.path())
                             .filter(each -> each.size() <= JAR_BYTES_MAX)
@@ -186,7 +189,8 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     Map<String, String> models(Pipeline pipeline) {
         return pipeline.models().stream()
                 .collect(Collectors.toMap(
-                        model -> model, model -> node.use(Models.class).pin(model)));
+                        model -> model,
+                        model -> node.services().use(Models.class).pin(model)));
     }
 
     static List<String> digests(List<byte[]> jars) {
@@ -211,11 +215,11 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
 
     WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login) {
         String authorities = config.authorities()
-                .or(node::peerAuthorities)
+                .or(() -> node.settings().peerTls().flatMap(TlsFiles::authorities))
                 .map(file -> Refusal.unlessReadable(
                         "flow.authorities",
                         file,
-                        node.ports().disk(),
+                        node.environment().disk(),
                         pem -> Bytes.wrap(pem).toUtf8()))
                 .orElse("");
         PortConfig broker = reachable(topics().loginPort());
@@ -255,10 +259,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     private PortConfig reachable(PortConfig port) {
         return port.listen().isWildcard()
                 ? new PortConfig(
-                        new Address(
-                                node.use(NodeLocality.class).host(),
-                                port.listen().port()),
-                        port.tls())
+                        new Address(node.locality().host(), port.listen().port()), port.tls())
                 : port;
     }
 
@@ -272,6 +273,6 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
     }
 
     String randomId() {
-        return HexFormat.of().toHexDigits(node.ports().randomness().nextLong());
+        return HexFormat.of().toHexDigits(node.environment().randomness().nextLong());
     }
 }

@@ -27,7 +27,7 @@ final class Runner implements AutoCloseable {
         this.name = name;
         this.resources = resources;
         this.workers = workers;
-        this.log = new WorkerLog(resources.node().ports().clock());
+        this.log = new WorkerLog(resources.node().environment().clock());
         this.job = resources.node().jobs().every("pipeline", INTERVAL, this::reconcile);
     }
 

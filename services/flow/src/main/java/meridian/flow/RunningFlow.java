@@ -68,15 +68,18 @@ final class RunningFlow implements RunningComponent {
         this.resources = new Resources(node, config, state, new KeyAccess(node));
         this.workers = new Workers(node, config);
         this.statuses = new Statuses(node.cluster(), state, runners);
-        node.offer(WorkerPackage.class, workers.installation());
-        node.offer(Connections.class, state::connections);
-        node.offer(Pipelines.class, new Rescaler(state, statuses));
-        node.offer(RestoreFilter.class, new PipelineRestore(resources));
+        node.services().offer(WorkerPackage.class, workers.installation());
+        node.services().offer(Connections.class, state::connections);
+        node.services().offer(Pipelines.class, new Rescaler(state, statuses));
+        node.services().offer(RestoreFilter.class, new PipelineRestore(resources));
         Webhooks webhooks = new Webhooks(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()
                 : Optional.of(new HttpServer(
-                        node.listen(config.port(), CONNECTIONS_MAX), Webhooks.BODY_BYTES_MAX, BUFFER_BYTES, webhooks));
+                        node.listeners().bind(config.port(), CONNECTIONS_MAX),
+                        Webhooks.BODY_BYTES_MAX,
+                        BUFFER_BYTES,
+                        webhooks));
         new FlowOperations(node, state, resources, new Deployer(resources, workers), statuses).register();
         new FlowMetrics(resources, runners).bind(webhooks, this::failing);
         this.scheduler = new Scheduler(node, state, this::capacity);
@@ -97,8 +100,8 @@ final class RunningFlow implements RunningComponent {
     private int capacity() {
         boolean able = server.isPresent()
                 && workers.installation().isInstalled()
-                && node.find(Buckets.class).isPresent()
-                && node.find(Topics.class).filter(Topics::start).isPresent();
+                && node.services().find(Buckets.class).isPresent()
+                && node.services().find(Topics.class).filter(Topics::start).isPresent();
         return able ? config.workersMax() : 0;
     }
 

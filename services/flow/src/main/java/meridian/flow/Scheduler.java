@@ -33,7 +33,7 @@ final class Scheduler {
     void run() throws InterruptedException, ExecutionException {
         for (FlowState.Deployed each : state.all()) {
             if (state.nextRun(each)
-                    .filter(due -> due <= node.ports().clock().unixMillis())
+                    .filter(due -> due <= node.environment().clock().unixMillis())
                     .isPresent()) {
                 state.update(txn -> state.replace(
                         txn, Optional.of(each.deployment()), each.deployment().replayed(-1)));

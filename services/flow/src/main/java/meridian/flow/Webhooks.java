@@ -72,7 +72,8 @@ final class Webhooks implements HttpServer.Handler {
         Optional<String> token =
                 request.header("authorization").map(AdminRequest::token).or(() -> request.parameter("token"));
         boolean local = resources.config().port().isOpen() || new Address(request.from(), 0).isLoopback();
-        return node.callers()
+        return node.access()
+                .callers()
                 .identify(token, Optional.empty(), local ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
                 .thenCompose(reply -> {
                     Caller caller = reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED;
@@ -150,7 +151,7 @@ final class Webhooks implements HttpServer.Handler {
     /** One request measures it again, while the others use the last value. */
     private long backlog(Names names, String source) {
         String topic = names.webhook(source);
-        Ticker ticker = node.ports().ticker();
+        Ticker ticker = node.environment().ticker();
         Backlog last = backlogs.get(topic);
         if (last == null
                 || (ticker.since(last.nanos).compareTo(BACKLOG_AGE_MAX) > 0

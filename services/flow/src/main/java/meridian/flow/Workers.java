@@ -37,7 +37,7 @@ final class Workers {
 
     Workers(NodeContext node, FlowConfig config) {
         this.node = node;
-        this.disk = node.ports().disk();
+        this.disk = node.environment().disk();
         this.installation = new WorkerPackage(
                 disk,
                 config.workers()
@@ -74,7 +74,8 @@ final class Workers {
         Map<String, String> modelFiles = new HashMap<>();
         models.forEach((model, pinned) -> {
             Path file = scratch(name).resolve(model + ".zip");
-            node.find(Models.class)
+            node.services()
+                    .find(Models.class)
                     .orElseThrow(() -> new Refusal("Models are not available yet."))
                     .copy(pinned, file);
             modelFiles.put(model, file.toString());

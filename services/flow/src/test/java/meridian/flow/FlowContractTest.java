@@ -45,7 +45,7 @@ class FlowContractTest extends ComponentContract {
         Await.until(
                 "the topics are restored",
                 Duration.ofMinutes(5),
-                () -> !cluster().node(0).isRestoring());
+                () -> !cluster().node(0).restore().isPending());
         commands.done("flow resume --detach copy");
     }
 

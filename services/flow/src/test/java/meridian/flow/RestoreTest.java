@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.backup.BackupComponent;
 import meridian.base.Machine;
-import meridian.component.NodeReport;
 import meridian.component.Topics;
 import meridian.pipeline.Names;
 import meridian.terminal.ClusterCommands;
@@ -130,12 +129,11 @@ class RestoreTest {
 
     private static void assertMissingStateIsReported(Pipelines flow) {
         flow.commands.done("flow pause second");
-        flow.cluster.node(0).use(Topics.class).delete(List.of("messages"));
+        flow.cluster.node(0).services().use(Topics.class).delete(List.of("messages"));
         flow.commands.done("backup now");
 
         assertThat(flow.commands.done("backup status")).contains("1 NOT INCLUDED");
-        assertThat(flow.cluster.node(0).use(NodeReport.class).status().toString())
-                .contains("The last good backup lacks 1 item");
+        assertThat(flow.cluster.node(0).report().status().toString()).contains("The last good backup lacks 1 item");
     }
 
     private static void restore(Pipelines flow, Path backups) {
@@ -149,7 +147,7 @@ class RestoreTest {
         Await.until(
                 "the restore has ended",
                 Duration.ofMinutes(5),
-                () -> !flow.cluster.node(0).isRestoring());
+                () -> !flow.cluster.node(0).restore().isPending());
     }
 
     private void assertEachResultOnce(Pipelines flow) {

@@ -55,7 +55,7 @@ final class Decommission {
     /** @param connection settings for a superuser client */
     Decommission(NodeContext node, Map<String, Object> connection) {
         this.cluster = node.cluster();
-        this.ticker = node.ports().ticker();
+        this.ticker = node.environment().ticker();
         this.registry = new BrokerRegistry(node.state());
         this.connection = connection;
     }

@@ -45,7 +45,7 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
         this.state = node.state();
         this.onUse = onUse;
         opened(Spaces.DEFAULT, node.store(), 0);
-        node.find(Spaces.class).ifPresent(all -> all.listen(this));
+        node.services().find(Spaces.class).ifPresent(all -> all.listen(this));
         node.operations().handle(ChangesCommand.CREATE, this::create);
         node.operations().handle(ChangesCommand.DELETE, this::delete);
         node.operations().handle(ChangesCommand.LIST, _ -> list());
@@ -55,7 +55,8 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
     static void closeOutboxes(NodeContext node) {
         String reason = "this node does not run Kafka, so it accepts no messages for topics: see kafka.startup";
         node.store().closeOutbox(reason);
-        node.find(Spaces.class)
+        node.services()
+                .find(Spaces.class)
                 .ifPresent(all -> all.listen(new Spaces.Listener() {
                     @Override
                     public void opened(String name, Store store, int port) {

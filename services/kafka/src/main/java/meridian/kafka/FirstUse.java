@@ -41,7 +41,7 @@ final class FirstUse implements AutoCloseable {
                 Address address =
                         new Address(port.listen().host(), port.listen().port() + i);
                 boolean needsLogin = i > 0;
-                ports.add(node.listen(new PortConfig(address, Optional.empty()), CONNECTIONS_MAX));
+                ports.add(node.listeners().bind(new PortConfig(address, Optional.empty()), CONNECTIONS_MAX));
                 ports.getLast()
                         .accept(client ->
                                 client.channel().pipeline().addLast(new EarlyConnection(this, client, needsLogin)));

@@ -73,7 +73,7 @@ final class KafkaProtocol implements ClientProtocol {
     @Override
     public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
         if (!options.apply(TOPIC).isEmpty()) {
-            node.use(TopicCreator.class).create(options.apply(TOPIC));
+            node.services().use(TopicCreator.class).create(options.apply(TOPIC));
         }
     }
 }

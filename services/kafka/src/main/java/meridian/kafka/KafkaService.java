@@ -82,15 +82,17 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private KafkaService(KafkaComponentConfig config, NodeContext node) {
         this.config = config;
         this.node = node;
-        this.place = node.use(NodeLocality.class);
-        this.transport = node.use(TransportSecurity.class);
+        this.place = node.locality();
+        this.transport = node.settings().peerSecurity();
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.state());
-        this.links = node.use(NettyTransport.class);
+        this.links = node.links();
         this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
         this.feeds = new FeedRegistry(node, used::countDown);
-        this.topics =
-                new LocalTopics(config.port(), used::countDown, () -> running().filter(_ -> !node.isRestoring()));
+        this.topics = new LocalTopics(
+                config.port(),
+                used::countDown,
+                () -> running().filter(_ -> !node.restore().isPending()));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
@@ -127,10 +129,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
         }
-        node.offer(
-                TopicCreator.class,
-                new TopicCreator(() -> service.running().orElseThrow().client()));
-        node.offer(Topics.class, service.topics);
+        node.services()
+                .offer(
+                        TopicCreator.class,
+                        new TopicCreator(() -> service.running().orElseThrow().client()));
+        node.services().offer(Topics.class, service.topics);
         service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
         KafkaMetrics.bind(
@@ -140,7 +143,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         service.supervisor = Supervisor.start(
                 new Supervisor.Settings("kafka", ChildJvm.memoryBytesMax(config.memory()), POLL_INTERVAL),
                 service,
-                node.ports());
+                node.environment());
         return service;
     }
 
@@ -169,9 +172,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     /** Agrees on the broker list with the other nodes. */
     private BrokerMap settle() throws InterruptedException {
-        long begin = node.ports().ticker().nanos();
+        long begin = node.environment().ticker().nanos();
         while (true) {
-            boolean mayWait = node.ports().ticker().since(begin).compareTo(TIMEOUT) < 0;
+            boolean mayWait = node.environment().ticker().since(begin).compareTo(TIMEOUT) < 0;
             String directory = uuid();
             UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), mayWait);
             Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid()), next));
@@ -204,8 +207,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     private String uuid() {
         return new Uuid(
-                        node.ports().randomness().nextLong(),
-                        node.ports().randomness().nextLong())
+                        node.environment().randomness().nextLong(),
+                        node.environment().randomness().nextLong())
                 .toString();
     }
 
@@ -226,10 +229,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
         BrokerMap brokers = Objects.requireNonNull(agreed, "set by command");
-        Optional<TlsFiles> nodeTls =
-                transport instanceof TransportSecurity.Tls(var files) ? Optional.of(files) : Optional.empty();
+        Optional<TlsFiles> nodeTls = node.settings().peerTls();
         // For the node's own Kafka clients.
-        ReloadedTls.install(node.ports().disk(), config.port().tls(), nodeTls);
+        ReloadedTls.install(node.environment().disk(), config.port().tls(), nodeTls);
         rack = Rack.of(node.cluster().self(), node.cluster().members());
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
@@ -243,7 +245,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         BrokerProcess started = new BrokerProcess(process, node, feeds);
         launched = started;
         if (!isFormatted(brokers)) {
-            node.ports().disk().createFolders(folder);
+            node.environment().disk().createFolders(folder);
             started.format(launch);
         }
         // Recorded before its first vote: an initial member that later loses its folder must not bootstrap the quorum
@@ -269,10 +271,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     private boolean isFormatted(BrokerMap brokers) {
         Path formatted = folder.resolve(FORMATTED);
-        if (!node.ports().disk().exists(formatted)) {
+        if (!node.environment().disk().exists(formatted)) {
             return false;
         }
-        if (!new String(node.ports().disk().read(formatted), StandardCharsets.ISO_8859_1).contains(brokers.id())) {
+        if (!new String(node.environment().disk().read(formatted), StandardCharsets.ISO_8859_1)
+                .contains(brokers.id())) {
             throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
         }
         return true;

@@ -77,7 +77,7 @@ final class RunningBroker implements Supervisor.Instance {
 
     /** The leader runs all feeds. Kafka's transactions fence those of a former one. */
     private void updateFeeds(FeedRegistry registry) throws InterruptedException, ExecutionException {
-        Feeds.Wanted wanted = leads() && !node.isRestoring() ? registry.wanted(feeds) : Feeds.Wanted.NONE;
+        Feeds.Wanted wanted = leads() && !node.restore().isPending() ? registry.wanted(feeds) : Feeds.Wanted.NONE;
         if (!wanted.equals(feeds)) {
             process.setFeeds(wanted);
             feeds = wanted;

@@ -3,7 +3,6 @@ package meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
@@ -54,11 +53,7 @@ class ClusterGrowthTest {
             cluster.kill(0);
             Await.until(
                     "the partitions of the single replica are reported",
-                    () -> cluster.node(1)
-                            .use(NodeReport.class)
-                            .status()
-                            .toString()
-                            .contains("Kafka has offline partitions"));
+                    () -> cluster.node(1).report().status().toString().contains("Kafka has offline partitions"));
         }
     }
 }

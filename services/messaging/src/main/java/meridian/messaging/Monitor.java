@@ -37,7 +37,7 @@ final class Monitor {
     Monitor(Broker broker, Server server) {
         this.broker = broker;
         this.server = server;
-        this.last = new Sample(broker.node().ports().ticker().nanos(), 0, 0);
+        this.last = new Sample(broker.node().environment().ticker().nanos(), 0, 0);
         this.previous = last;
         this.statuses = broker.node()
                 .cluster()
@@ -66,7 +66,7 @@ final class Monitor {
     void sample() {
         previous = last;
         last = new Sample(
-                broker.node().ports().ticker().nanos(),
+                broker.node().environment().ticker().nanos(),
                 broker.stats().get(Total.RECEIVED),
                 broker.stats().get(Total.DELIVERED));
     }

@@ -67,19 +67,25 @@ final class RunningMessaging implements RunningComponent {
         this.server = new Server(broker, mesh::isBackedUp);
         this.monitor = new Monitor(broker, server);
         this.listeners = List.of(
-                node.listen(
-                        Sockets.on(sockets.loops()),
-                        config.port(),
-                        config.connectionsMax(),
-                        config.udp().map(udp -> new Datagrams(server, udp, ready::isDone))),
-                node.listen(Sockets.on(sockets.loops()), config.websocketPort(), config.connectionsMax()));
+                node.listeners()
+                        .bind(
+                                Sockets.on(sockets.loops()),
+                                config.port(),
+                                config.connectionsMax(),
+                                config.udp().map(udp -> new Datagrams(server, udp, ready::isDone))),
+                node.listeners()
+                        .bind(
+                                Sockets.on(sockets.loops()),
+                                config.websocketPort(),
+                                config.connectionsMax(),
+                                Optional.empty()));
         this.bridges = new Bridges(broker, this::start);
         this.api = new UserApi(node, Rights.KIND);
         api.local(MessagingApi.TOP, (request, _) -> monitor.top(request));
         api.read(MessagingApi.BRIDGES, (request, _) -> bridges.list(request));
         api.audited(MessagingApi.CREATE_BRIDGE, bridges::create);
         api.audited(MessagingApi.DELETE_BRIDGE, bridges::delete);
-        node.offer(Subjects.class, new Requests(broker, this::start));
+        node.services().offer(Subjects.class, new Requests(broker, this::start));
         mesh.serve(() -> {
             start();
             publishState();

@@ -90,7 +90,7 @@ class RegionsTest {
         for (int node : List.of(1, 2)) {
             Wire responder = nodes.subscriber(node, "echo" + node);
             nodes.sync(0, node);
-            NettyTransport links = nodes.cluster.node(0).use(NettyTransport.class);
+            NettyTransport links = nodes.cluster.node(0).links();
             links.shape(new NodeId("n" + (node + 1)), LinkShape.delayed(Duration.ofMillis(200), Duration.ZERO));
 
             Wire requester = nodes.client(0);

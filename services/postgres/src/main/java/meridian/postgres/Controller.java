@@ -48,7 +48,7 @@ final class Controller {
     Controller(Instances host) {
         this.host = host;
         this.cluster = host.node().cluster();
-        this.ticker = host.node().ports().ticker();
+        this.ticker = host.node().environment().ticker();
         this.failover = host.node().jobs().onLeader("failover", INTERVAL, this::run);
         host.node().jobs().onLeader("placement", PLACEMENT_INTERVAL, _ -> place());
     }
@@ -85,7 +85,7 @@ final class Controller {
     }
 
     private Database coordinate(Database database, Map<String, InstanceStatus> statuses) {
-        long now = host.node().ports().clock().unixMillis();
+        long now = host.node().environment().clock().unixMillis();
         boolean planned = host.catalog()
                 .plannedRestart(database.id())
                 .get()

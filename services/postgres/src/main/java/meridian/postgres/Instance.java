@@ -89,11 +89,11 @@ final class Instance implements AutoCloseable {
     Instance(Instances host, Database database, DataDirectory data) {
         this.host = host;
         this.node = host.node();
-        this.createdNanos = node.ports().ticker().nanos();
+        this.createdNanos = node.environment().ticker().nanos();
         this.site = node.cluster().self();
         this.database = database;
         this.data = data;
-        this.log = new ServerLog(data, node.ports().disk());
+        this.log = new ServerLog(data, node.environment().disk());
         this.admission = new Admission(data);
         this.published = unavailable("starting");
         this.maintenance = new Maintenance(node, host.catalog(), database, data, () -> published.report);
@@ -139,7 +139,7 @@ final class Instance implements AutoCloseable {
     InstanceStatus status() {
         Published last = published;
         if (last.report.role() != Report.Role.STARTING
-                && node.ports().ticker().since(last.nanos).compareTo(REPORT_TTL) > 0) {
+                && node.environment().ticker().since(last.nanos).compareTo(REPORT_TTL) > 0) {
             last = unavailable("not responding");
         }
         return new InstanceStatus(
@@ -150,7 +150,7 @@ final class Instance implements AutoCloseable {
                 starts.get(),
                 lag().map(Duration::toMillis).orElse(null),
                 maintenance.archiveDelay().toMillis(),
-                !served && node.ports().ticker().since(createdNanos).compareTo(RESTART_TIMEOUT) < 0);
+                !served && node.environment().ticker().since(createdNanos).compareTo(RESTART_TIMEOUT) < 0);
     }
 
     private Published unavailable(String activity) {
@@ -165,7 +165,7 @@ final class Instance implements AutoCloseable {
     }
 
     private void publish(Report report, String activity) {
-        long now = node.ports().ticker().nanos();
+        long now = node.environment().ticker().nanos();
         boolean changed = !activity.equals(published.activity);
         published = new Published(report, activity, now);
         if (changed) {
@@ -183,13 +183,13 @@ final class Instance implements AutoCloseable {
         }
         changedNanos = current.get().equals(database)
                 ? changedNanos
-                : node.ports().ticker().nanos();
+                : node.environment().ticker().nanos();
         database = current.get();
         Duration pause;
         try {
             step();
             boolean settled = published.report.role().compareTo(Report.Role.STANDBY) >= 0 && database.isSettled();
-            pause = settled || node.ports().ticker().since(changedNanos).compareTo(TRANSITION) > 0
+            pause = settled || node.environment().ticker().since(changedNanos).compareTo(TRANSITION) > 0
                     ? POLL_INTERVAL
                     : FAST_POLL_INTERVAL;
         } catch (PostgresException | UncheckedIOException | Refusal e) {
@@ -275,7 +275,8 @@ final class Instance implements AutoCloseable {
 
     private void identifyAnew(long joined) {
         String name = site.node().name();
-        String id = "%.40s-%016x".formatted(name, node.ports().randomness().nextLong());
+        String id =
+                "%.40s-%016x".formatted(name, node.environment().randomness().nextLong());
         data.identify(new DataDirectory.Identity(new Replica(name, site.region(), id), joined));
     }
 
@@ -285,8 +286,8 @@ final class Instance implements AutoCloseable {
             // A failure of the crash recovery counts as well.
             crashes++;
             run = new Run(
-                    new Server(data, log, parameters, node.ports()),
-                    node.ports().ticker());
+                    new Server(data, log, parameters, node.environment()),
+                    node.environment().ticker());
             crashes--;
             starts.incrementAndGet();
         }

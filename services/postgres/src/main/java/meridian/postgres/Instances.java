@@ -64,7 +64,7 @@ final class Instances implements AutoCloseable {
 
     List<Installation> installations() {
         return config.enabled()
-                ? Installation.find(config.binaries(), node.ports().disk())
+                ? Installation.find(config.binaries(), node.environment().disk())
                 : List.of();
     }
 
@@ -117,7 +117,7 @@ final class Instances implements AutoCloseable {
                     new Instance(
                             this,
                             database,
-                            new DataDirectory(folder(database.id()), installation, config.user(), node.ports())));
+                            new DataDirectory(folder(database.id()), installation, config.user(), node.environment())));
             errors.remove(database.id());
         } catch (PostgresException | UncheckedIOException e) {
             errors.put(database.id(), String.valueOf(e.getMessage()));
@@ -127,7 +127,7 @@ final class Instances implements AutoCloseable {
     private void remove(String id) {
         errors.remove(id);
         Optional.ofNullable(running.remove(id)).ifPresent(Instance::close);
-        DataDirectory.delete(folder(id), node.ports().disk());
+        DataDirectory.delete(folder(id), node.environment().disk());
     }
 
     private Path folder(String id) {

@@ -52,7 +52,7 @@ final class Maintenance implements AutoCloseable {
         this.first = first;
         this.data = data;
         this.report = report;
-        this.archiver = new WalArchiver(data, node.ports());
+        this.archiver = new WalArchiver(data, node.environment());
         this.jobs = List.of(
                 node.jobs().every("roles", INTERVAL, () -> ifPrimary().ifPresent(this::reconcileRoles)),
                 node.jobs().every("archive", INTERVAL, this::archiveWal),
@@ -111,14 +111,19 @@ final class Maintenance implements AutoCloseable {
     }
 
     private void backUp(Database database) {
-        Ticker ticker = node.ports().ticker();
+        Ticker ticker = node.environment().ticker();
         if (database.topology().target().isMetBy(report.get().caughtUp())
                 && backupFailed.stream().allMatch(failed -> ticker.since(failed).compareTo(BACKUP_RETRY) > 0)) {
             Optional<Archive> archive = Archive.of(node, first.id());
             boolean succeeded = attempt("back up", () -> {
                 Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, NO_FILES);
-                archive.ifPresent(found ->
-                        new Backups(database, data, found, catalog, node.ports().clock()).run());
+                archive.ifPresent(found -> new Backups(
+                                database,
+                                data,
+                                found,
+                                catalog,
+                                node.environment().clock())
+                        .run());
             });
             backupFailed = succeeded ? OptionalLong.empty() : OptionalLong.of(ticker.nanos());
         }

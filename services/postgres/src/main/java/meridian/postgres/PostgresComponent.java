@@ -131,7 +131,7 @@ public final class PostgresComponent implements Component<PostgresConfig> {
 
         @Override
         public void seed(NodeContext node, Address address, Function<ClientProtocol.DevOption, List<String>> options) {
-            options.apply(DATABASE).forEach(node.use(Provisioning.class)::ensure);
+            options.apply(DATABASE).forEach(node.services().use(Provisioning.class)::ensure);
         }
     }
 }

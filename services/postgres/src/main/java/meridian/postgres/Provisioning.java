@@ -94,7 +94,7 @@ record Provisioning(Instances host, Frontend frontend) {
         Refusal.unless(
                 time.stream()
                         .allMatch(target -> target.toEpochMilli()
-                                <= host.node().ports().clock().unixMillis()),
+                                <= host.node().environment().clock().unixMillis()),
                 "The time is in the future.");
         List<Backup> all = host.catalog().backups(source.id());
         Refusal.unless(!all.isEmpty(), "Database \"" + source.name() + "\" has no backup.");
@@ -140,7 +140,7 @@ record Provisioning(Instances host, Frontend frontend) {
                 Survival.parse(survive),
                 defaults.parameters(),
                 defaults.backupIntervalMillis(),
-                host.node().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
+                host.node().services().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
         // The newest of the versions that most nodes have.
         Map.Entry<Integer, Set<NodeId>> version = host.peers().versions().descendingMap().entrySet().stream()
                 .filter(each -> wanted == null || wanted.equals(each.getKey()))
@@ -150,7 +150,7 @@ record Provisioning(Instances host, Frontend frontend) {
         List<String> nodes =
                 new Placer(host.node().cluster(), host.catalog().all(), version.getValue()).require(spec, List.of());
         String id = "%s-%08x".formatted(request.name(), (int)
-                host.node().ports().randomness().nextLong());
+                host.node().environment().randomness().nextLong());
         // A recovery ends with a timeline of its own.
         Topology topology = Topology.after(origin == null ? INITIAL_TIMELINE : origin.timeline() + 1);
         return new Database(request.name(), id, version.getKey(), origin, spec, nodes, topology);

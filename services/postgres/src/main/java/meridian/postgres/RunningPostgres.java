@@ -64,7 +64,7 @@ final class RunningPostgres implements RunningComponent {
         this.instances = new Instances(node, config);
         this.frontend = new Frontend(node, config, instances.catalog(), instances.backends());
         Provisioning provisioning = new Provisioning(instances, frontend);
-        node.offer(Provisioning.class, provisioning);
+        node.services().offer(Provisioning.class, provisioning);
         this.api = new SqlOperations(provisioning).register();
         this.activation = node.jobs().every("activate", IDLE_INTERVAL, this::activate);
         this.subscriptions = List.of(
@@ -127,7 +127,7 @@ final class RunningPostgres implements RunningComponent {
                 .flatMap(each -> instances.catalog().backups(each.id()).reversed().stream()
                         .limit(1)
                         .map(last -> last.finishedMillis() + each.spec().backupIntervalMillis()))
-                .mapToDouble(due -> Math.max(0, node.ports().clock().unixMillis() - due) / 1e3)
+                .mapToDouble(due -> Math.max(0, node.environment().clock().unixMillis() - due) / 1e3)
                 .max()
                 .orElse(0);
     }
@@ -317,7 +317,7 @@ final class RunningPostgres implements RunningComponent {
                 .allMatch(each -> each.report().slots().isEmpty())) {
             return;
         }
-        long until = node.ports().clock().unixMillis()
+        long until = node.environment().clock().unixMillis()
                 + instances.config().restartTimeout().toMillis();
         Tasks.supply(() -> {
                     for (Health each : health()) {

@@ -17,7 +17,6 @@ import meridian.cluster.Cluster;
 import meridian.command.ApiCall;
 import meridian.component.Buckets;
 import meridian.component.Formats;
-import meridian.component.NodeLocality;
 import meridian.component.UserApi;
 import meridian.component.application.Quota;
 import meridian.postgres.catalog.Catalog;
@@ -144,7 +143,7 @@ final class SqlOperations {
         Address listen = host.config().port().listen();
         provisioning.frontend().update();
         return new SqlApi.Endpoint(
-                listen.isWildcard() ? host.node().use(NodeLocality.class).host() : listen.host(),
+                listen.isWildcard() ? host.node().locality().host() : listen.host(),
                 listen.port(),
                 host.config().port().tls().isPresent(),
                 provisioning.frontend().bindError().orElse(""));
@@ -196,7 +195,7 @@ final class SqlOperations {
                 "Backups are at least a minute apart.");
         Refusal.unless(
                 spec.retentionMillis() <= old.retentionMillis()
-                        || host.node().find(Buckets.class).isPresent(),
+                        || host.node().services().find(Buckets.class).isPresent(),
                 Maintenance.NO_FILES);
         // WAL has been dropped since those were taken.
         Refusal.unless(

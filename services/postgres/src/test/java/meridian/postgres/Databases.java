@@ -106,7 +106,7 @@ final class Databases implements AutoCloseable {
 
     Health health(int node) {
         cluster.node(node).access().catchUp().join();
-        return cluster.node(node).use(Provisioning.class).health("shop");
+        return cluster.node(node).services().use(Provisioning.class).health("shop");
     }
 
     /** Waits until all replicas have caught up, and returns the primary's node. */

@@ -63,7 +63,7 @@ class OneNodeTest {
     }
 
     private List<String> objects(String prefix) {
-        return shop.cluster.node(0).use(Buckets.class).list(Buckets.SYSTEM, "postgres/" + prefix, "", 100);
+        return shop.cluster.node(0).services().use(Buckets.class).list(Buckets.SYSTEM, "postgres/" + prefix, "", 100);
     }
 
     @ParameterizedTest

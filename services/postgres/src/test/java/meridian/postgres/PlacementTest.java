@@ -7,7 +7,6 @@ import meridian.base.Bytes;
 import meridian.cluster.Cluster;
 import meridian.cluster.SystemState;
 import meridian.postgres.failover.Replica;
-import meridian.store.GroupControl;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -33,7 +32,7 @@ class PlacementTest {
 
     @Test
     void create_waits_for_a_node_that_has_not_announced_its_region() {
-        SystemState members = new SystemState(shop.cluster.node(0).use(GroupControl.class), Cluster.STATE);
+        SystemState members = new SystemState(shop.cluster.node(0).group(), Cluster.STATE);
         // As after its first start. The node announces its site within a second.
         members.update(txn -> txn.delete(Bytes.utf8("sites/n2")));
 

@@ -41,7 +41,8 @@ record ModelStore(NodeContext node) implements Models {
     }
 
     Buckets buckets() {
-        return node.find(Buckets.class)
+        return node.services()
+                .find(Buckets.class)
                 .orElseThrow(() -> new Refusal("This node runs no object storage: see files.startup."));
     }
 
@@ -82,7 +83,7 @@ record ModelStore(NodeContext node) implements Models {
     public void copy(String model, Path file) {
         ObjectCache.copy(
                 object(ModelName.parse(pin(model)), QueryWorkerApi.MODEL_FILE),
-                node.ports().disk(),
+                node.environment().disk(),
                 file,
                 () -> {});
     }
@@ -93,7 +94,8 @@ record ModelStore(NodeContext node) implements Models {
     }
 
     private ObjectSource.StoredObject object(ModelName model, String file) {
-        return node.use(ObjectSource.class)
+        return node.services()
+                .use(ObjectSource.class)
                 .find(Buckets.SYSTEM, key(model, file))
                 .orElseThrow(() -> new Refusal("Model \"" + model + "\" was deleted."));
     }
@@ -120,7 +122,7 @@ record ModelStore(NodeContext node) implements Models {
             counter.put(txn, next);
             return next;
         }));
-        Disk disk = node.ports().disk();
+        Disk disk = node.environment().disk();
         buckets().create(Buckets.SYSTEM);
         FILES.stream()
                 .filter(file -> disk.exists(folder.resolve(file)))
@@ -131,7 +133,7 @@ record ModelStore(NodeContext node) implements Models {
                                 open(disk, folder.resolve(file)),
                                 disk.size(folder.resolve(file))));
         QueryApi.Model model = new QueryApi.Model(
-                name.name(), name.version(), owner, node.ports().clock().unixMillis(), request.source(), card);
+                name.name(), name.version(), owner, node.environment().clock().unixMillis(), request.source(), card);
         byte[] description = CODEC.encode().apply(model);
         buckets()
                 .put(Buckets.SYSTEM, key(name, DESCRIPTION), new ByteArrayInputStream(description), description.length);

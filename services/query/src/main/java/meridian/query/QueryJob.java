@@ -47,7 +47,7 @@ final class QueryJob {
 
     /** @param afterwards stores what the task has made */
     QueryJob(UserApi.Request request, Task task, Consumer<QueryJob> afterwards, Sources sources, Path parent) {
-        Environment ports = sources.node().ports();
+        Environment ports = sources.node().environment();
         this.id = HexFormat.of().toHexDigits(ports.randomness().nextLong());
         this.request = request;
         this.task = task;

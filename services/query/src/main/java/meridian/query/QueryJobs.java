@@ -74,7 +74,9 @@ final class QueryJobs implements AutoCloseable {
         if (config.workersMax() == 0) {
             throw new Refusal("This node runs no queries: see query.workers-max.");
         }
-        node.use(WorkerPackage.class).requireInstalled(node.links().self().name());
+        node.services()
+                .use(WorkerPackage.class)
+                .requireInstalled(node.links().self().name());
         QueryJob job = new QueryJob(request, task, afterwards, sources, folder);
         synchronized (this) {
             if (closed || open.size() >= JOBS_MAX || ofSameUser(open.values(), job) >= JOBS_PER_USER) {

@@ -40,7 +40,7 @@ final class QueryOperations {
     QueryOperations(Sources sources, QueryJobs jobs) {
         this.sources = sources;
         this.jobs = jobs;
-        this.disk = sources.node().ports().disk();
+        this.disk = sources.node().environment().disk();
         this.views = sources.views();
         this.saved = new Catalog<>(sources.node().state(), "saved query", Catalog.DASHBOARD, QueryApi.Saved.class);
         this.dashboards =

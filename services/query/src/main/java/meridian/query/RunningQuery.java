@@ -26,10 +26,10 @@ final class RunningQuery implements RunningComponent {
         this.config = config;
         this.node = node;
         Path folder = node.folder().resolve("query").toAbsolutePath().normalize();
-        node.ports().disk().delete(folder);
-        ObjectCache cache = new ObjectCache(node.ports().disk(), folder.resolve("cache"), config.cacheSize());
+        node.environment().disk().delete(folder);
+        ObjectCache cache = new ObjectCache(node.environment().disk(), folder.resolve("cache"), config.cacheSize());
         ModelStore models = new ModelStore(node);
-        node.offer(Models.class, models);
+        node.services().offer(Models.class, models);
         Sources sources = new Sources(
                 node,
                 new OpenSpaces(node),
@@ -64,7 +64,7 @@ final class RunningQuery implements RunningComponent {
                                         counts.running() + " running, " + counts.queued() + " queued")
                                 : new ComponentStatus(
                                         ComponentStatus.State.IDLE,
-                                        node.use(WorkerPackage.class).isInstalled()
+                                        node.services().use(WorkerPackage.class).isInstalled()
                                                 ? "starts at the first query"
                                                 : "the workers are not installed"))
                 .withDetails(new Details(counts.workers()));

@@ -144,7 +144,7 @@ final class SourceAccess implements AutoCloseable {
     private Connection connection(Reference reference) {
         String name = SourceUrl.parse(reference.name()).root();
         require(reference, read(Connections.KIND, name));
-        return Optional.ofNullable(node.use(Connections.class).all().get(name))
+        return Optional.ofNullable(node.services().use(Connections.class).all().get(name))
                 .filter(Connection::isDatabase)
                 .orElseThrow(() -> missing(reference, "database connection \"" + name + "\""));
     }
@@ -218,7 +218,7 @@ final class SourceAccess implements AutoCloseable {
 
     private synchronized Optional<String> cached(String bucket, String key) {
         requireRunning();
-        return node.use(ObjectSource.class).find(bucket, key).map(object -> {
+        return node.services().use(ObjectSource.class).find(bucket, key).map(object -> {
             pinned.add(sources.cache().pin(bucket + "/" + key, object));
             return pinned.getLast().fill(object, this::requireRunning).toString();
         });
@@ -229,7 +229,7 @@ final class SourceAccess implements AutoCloseable {
         Reference reference = export.source();
         SourceUrl url = SourceUrl.parse(reference.name());
         Path file = folder.resolve("export-" + ++exports);
-        try (Disk.Appender out = node.ports().disk().create(file)) {
+        try (Disk.Appender out = node.environment().disk().create(file)) {
             RecordWriter records = new RecordWriter(out, this::requireRunning);
             if (url.scheme().equals("topic")) {
                 require(reference, read(Sources.TOPIC, url.root()));

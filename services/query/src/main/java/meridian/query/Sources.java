@@ -31,7 +31,8 @@ record Sources(
     private static final int NAMES_MAX = 1000;
 
     Topics topics() {
-        return node.find(Topics.class)
+        return node.services()
+                .find(Topics.class)
                 .orElseThrow(() -> new Refusal("This node runs no Kafka broker: see kafka.startup."));
     }
 
@@ -49,19 +50,19 @@ record Sources(
                 ? objects(user, SourceUrl.parse(prefix))
                 : Stream.of(
                                 views.readable(user).keySet().stream(),
-                                node.find(Buckets.class).stream()
+                                node.services().find(Buckets.class).stream()
                                         .flatMap(buckets -> buckets.names().stream())
                                         .filter(name -> !name.equals(Buckets.SYSTEM)
                                                 && user.use(FILES, Action.READ, KeyRange.prefix(Bytes.utf8(name + "/")))
                                                         .isEmpty())
                                         .map(name -> "s3://" + name + "/"),
-                                node.find(Topics.class).filter(Topics::isRunning).stream()
+                                node.services().find(Topics.class).filter(Topics::isRunning).stream()
                                         .flatMap(topics -> topics.list().keySet().stream())
                                         .filter(name -> mayRead(user, TOPIC, name))
                                         .sorted()
                                         .map(name -> "topic://" + name),
                                 spaces.names(user).stream().map(name -> "keys://" + name + "/"),
-                                node.use(Connections.class).all().entrySet().stream()
+                                node.services().use(Connections.class).all().entrySet().stream()
                                         .filter(each -> each.getValue().isDatabase()
                                                 && mayRead(user, Connections.KIND, each.getKey()))
                                         .map(each -> "jdbc://" + each.getKey() + "/"))
@@ -111,7 +112,7 @@ record Sources(
         return row.get()
                 .orElseGet(() -> node.state()
                         .transact(txn -> row.get(txn).orElseGet(() -> {
-                            String key = LongStream.generate(node.ports().randomness()::nextLong)
+                            String key = LongStream.generate(node.environment().randomness()::nextLong)
                                     .limit(4)
                                     .mapToObj(HexFormat.of()::toHexDigits)
                                     .collect(Collectors.joining());

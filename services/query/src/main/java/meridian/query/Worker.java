@@ -41,7 +41,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         this.memoryBytes = config.memory();
         this.folder = folder;
         this.supervisor = Supervisor.start(
-                new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL), this, node.ports());
+                new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL), this, node.environment());
     }
 
     /** Throws unless the task succeeds. */
@@ -62,7 +62,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
                 .join()
                 .toString();
         job = null;
-        idleSince = node.ports().ticker().nanos();
+        idleSince = node.environment().ticker().nanos();
         if (!response.isDone()) {
             close();
         }
@@ -85,14 +85,15 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     }
 
     Duration idleTime() {
-        return node.ports().ticker().since(idleSince);
+        return node.environment().ticker().since(idleSince);
     }
 
     @Override
     public List<String> command() {
-        node.ports().disk().createFolders(folder);
-        node.ports().disk().hide(Objects.requireNonNull(folder.getParent()));
-        return node.use(WorkerPackage.class)
+        node.environment().disk().createFolders(folder);
+        node.environment().disk().hide(Objects.requireNonNull(folder.getParent()));
+        return node.services()
+                .use(WorkerPackage.class)
                 .command(
                         "query-class-path",
                         "meridian.sql.QueryWorker",
@@ -147,6 +148,6 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     public synchronized void close() {
         closed = true;
         supervisor.close();
-        node.ports().disk().delete(folder);
+        node.environment().disk().delete(folder);
     }
 }

@@ -80,10 +80,11 @@ final class RunningRegistry implements RunningComponent {
         this.config = config;
         this.node = node;
         ClientLocator locator =
-                new ClientLocator(config.dns().geo(), node.ports().disk());
-        Timers timers = new Timers(node.ports().ticker());
+                new ClientLocator(config.dns().geo(), node.environment().disk());
+        Timers timers = new Timers(node.environment().ticker());
         this.replica = new Replica(node.state(), node.jobs());
-        this.topology = new Topology(node.cluster(), node.store(), node.ports().ticker());
+        this.topology =
+                new Topology(node.cluster(), node.store(), node.environment().ticker());
         Writer writer = new Writer(node, replica, config.memory(), timers::renewIfSession);
         this.reconciler = new Reconciler(node.cluster(), replica, writer, timers);
         this.checks = new NodeChecks(config.checks(), node, replica, writer);
@@ -95,15 +96,15 @@ final class RunningRegistry implements RunningComponent {
                 replica,
                 writer,
                 topology,
-                new Lookups(replica, topology, node.ports().randomness(), node.jobs()),
+                new Lookups(replica, topology, node.environment().randomness(), node.jobs()),
                 this::ready);
-        node.offer(ServiceDirectory.class, new LocalDirectory(registry));
+        node.services().offer(ServiceDirectory.class, new LocalDirectory(registry));
         this.api = new ConsulApi(
                 registry, config.port(), config.http(), config.checks(), checks.runner(), requests("http"));
         DnsResponder responder = new DnsResponder(registry, config.dns(), locator, requests("dns"));
         Optional<Startup> listening = Optional.of(config.startup()).filter(startup -> startup != Startup.NEVER);
         this.http = listening.map(_ -> new HttpServer(
-                node.listen(config.port(), config.http().connectionsMax()),
+                node.listeners().bind(config.port(), config.http().connectionsMax()),
                 ConsulApi.BODY_BYTES_MAX,
                 config.http().bufferBytes() / 2,
                 api));

@@ -39,9 +39,9 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
 
     CompletableFuture<?> run() {
         NodeRef self = NodeRef.of(node.cluster().self());
-        NodeLocality locality = node.use(NodeLocality.class);
-        String id = UUID.nameUUIDFromBytes(
-                        Bytes.utf8(node.clusterName() + "/" + self.name()).array())
+        NodeLocality locality = node.locality();
+        String id = UUID.nameUUIDFromBytes(Bytes.utf8(node.locality().cluster() + "/" + self.name())
+                        .array())
                 .toString();
         CatalogNode member = new CatalogNode(
                 self,
@@ -52,7 +52,7 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
                 true);
         Map<Row, Command> wanted = new LinkedHashMap<>(Map.of(member, new CatalogCommand.PutNode(member, true)));
         want(Check.liveness(self, Health.PASSING, "Agent alive and reachable"), wanted);
-        NodeReport report = node.use(NodeReport.class);
+        NodeReport report = node.report();
         JsonNode status = report.status();
         Catalog catalog = replica.catalog();
         List<Command> commands = new ArrayList<>();

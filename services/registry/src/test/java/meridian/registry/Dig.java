@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import meridian.command.Remote;
-import meridian.component.NodeReport;
 import meridian.testcluster.TestCluster;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
@@ -44,7 +43,7 @@ record Dig(SimpleResolver resolver) {
     }
 
     static int port(TestCluster cluster, int node) {
-        return Remote.reported(List.of(cluster.node(node).use(NodeReport.class).status()), "registry", "dns-listen")
+        return Remote.reported(List.of(cluster.node(node).report().status()), "registry", "dns-listen")
                 .getFirst()
                 .port();
     }

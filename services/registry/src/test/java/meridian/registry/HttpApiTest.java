@@ -17,8 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.cluster.SystemState;
-import meridian.component.NodeReport;
-import meridian.store.GroupControl;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
@@ -49,11 +47,11 @@ class HttpApiTest {
         await(
                 "idle",
                 () -> cluster.node(0)
-                        .use(NodeReport.class)
+                        .report()
                         .status()
                         .at("/components/registry/state")
                         .asText());
-        assertThat(new SystemState(cluster.node(0).use(GroupControl.class), "registry").texts(""))
+        assertThat(new SystemState(cluster.node(0).group(), "registry").texts(""))
                 .isEmpty();
         assertThat(new Dig(cluster, 0).answers("consul.service.consul", "SRV"))
                 .containsExactly("1 1 " + consul.port() + " n1.node.local.consul.");

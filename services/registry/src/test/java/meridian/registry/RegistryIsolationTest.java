@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.component.NodeReport;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -61,8 +60,7 @@ class RegistryIsolationTest {
             consul.awaitCheck("other", "^critical");
             assertThat(consul.get("health/checks/silent").findValuesAsText("Output"))
                     .containsOnly("");
-            assertThat(cluster.node(0).use(NodeReport.class).status().toString())
-                    .contains("Health checks are being skipped");
+            assertThat(cluster.node(0).report().status().toString()).contains("Health checks are being skipped");
         }
     }
 
@@ -107,8 +105,7 @@ class RegistryIsolationTest {
                     Files.readString(cluster.configFile(0)).replace("\"old\"", "new"));
             cluster.start();
             assertThat(consul.get("kv/a?dc=old")).hasSize(1);
-            assertThat(cluster.node(0).use(NodeReport.class).status().toString())
-                    .contains("data of region old");
+            assertThat(cluster.node(0).report().status().toString()).contains("data of region old");
             await(0, () -> consul.get("catalog/nodes?dc=old").size());
         }
     }

@@ -63,7 +63,7 @@ class RegistryRegionsTest {
     void awaitRoundTrips() {
         List.of("n1", "n2")
                 .forEach(to -> cluster.node(AP)
-                        .use(NettyTransport.class)
+                        .links()
                         .shape(new NodeId(to), LinkShape.delayed(Duration.ofMillis(200), Duration.ZERO)));
         for (int node = 0; node <= AP; node++) {
             Consul consul = at(node);
@@ -211,7 +211,7 @@ class RegistryRegionsTest {
 
     @Test
     void status_shows_who_sees_whom() {
-        NettyTransport transport = cluster.node(0).use(NettyTransport.class);
+        NettyTransport transport = cluster.node(0).links();
         transport.shape(new NodeId("n2"), LinkShape.severed());
         try {
             ClusterCommands commands = new ClusterCommands(cluster);

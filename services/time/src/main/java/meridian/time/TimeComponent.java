@@ -14,7 +14,6 @@ import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.cluster.Cluster;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
@@ -78,13 +77,13 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
 
     @Override
     public RunningComponent start(Config config, NodeContext node) {
-        Environment machine = node.ports();
+        Environment machine = node.environment();
         Timekeeper time = open(config, machine);
         // The members are known only once the store has started.
         Predicate<NodeId> isMember =
-                peer -> node.find(Cluster.class).stream().allMatch(cluster -> cluster.isMember(peer));
+                peer -> !node.isStoreOpen() || node.cluster().isMember(peer);
         PeerClocks peers = PeerClocks.compare(node.links(), isMember, time, machine.clock(), machine.ticker());
-        node.offer(Clock.class, time.clock());
+        node.services().offer(Clock.class, time.clock());
         TimeMetrics.bind(node.metrics(), time);
         return new Running(
                 time,

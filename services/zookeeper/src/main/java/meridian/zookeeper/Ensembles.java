@@ -22,7 +22,6 @@ import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.server.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,10 +44,8 @@ final class Ensembles {
         this.node = node;
         this.cluster = node.cluster();
         this.replaceAfter = config.replaceAfter();
-        this.address = new Address(
-                        node.use(NodeLocality.class).host(),
-                        config.port().listen().port() + 1)
-                .toString();
+        this.address =
+                new Address(node.locality().host(), config.port().listen().port() + 1).toString();
         this.row = new JsonRow<>(node.state(), "ensemble", Ensemble.class);
         this.candidates = cluster.rpc(
                 Rpc.Spec.of("zookeeper-candidate", Boolean.class, Candidate.class),
@@ -62,8 +59,8 @@ final class Ensembles {
     String randomName() {
         return "%016x%016x"
                 .formatted(
-                        node.ports().randomness().nextLong(),
-                        node.ports().randomness().nextLong());
+                        node.environment().randomness().nextLong(),
+                        node.environment().randomness().nextLong());
     }
 
     /** From the nodes that respond. Others join later. */

@@ -35,7 +35,7 @@ final class FirstUse implements AutoCloseable {
         this.port = port;
         this.start = start;
         this.relays = Sockets.on(node.loops());
-        this.listener = node.listen(new PortConfig(port.listen(), Optional.empty()), CONNECTIONS_MAX);
+        this.listener = node.listeners().bind(new PortConfig(port.listen(), Optional.empty()), CONNECTIONS_MAX);
         listener.accept(client -> client.channel().pipeline().addLast(new Waiting()));
     }
 

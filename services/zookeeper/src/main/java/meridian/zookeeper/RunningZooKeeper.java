@@ -26,8 +26,6 @@ import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.UserApi;
-import meridian.net.NettyTransport;
-import meridian.net.TransportSecurity;
 import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
@@ -69,10 +67,10 @@ final class RunningZooKeeper implements RunningComponent {
         this.node = node;
         this.self = node.links().self().name();
         this.wanted = config.startup() == Startup.ALWAYS;
-        this.servedNanos = node.ports().ticker().nanos();
+        this.servedNanos = node.environment().ticker().nanos();
         this.folder = new ServerFolder(
                 node.folder().toAbsolutePath().resolve("zookeeper"),
-                node.ports().disk());
+                node.environment().disk());
         this.ensembles = new Ensembles(node, config, folder);
         this.reports = node.cluster()
                 .rpc(
@@ -86,7 +84,7 @@ final class RunningZooKeeper implements RunningComponent {
         job.complete(node.jobs().every("server", IDLE_INTERVAL, this::run));
         this.unwatch = node.state().watch("", job.join()::trigger);
         node.access().onChange(() -> process.ifPresent(ServerProcess::accessChanged));
-        node.use(NettyTransport.class).onShape(() -> process.ifPresent(ServerProcess::linksChanged));
+        node.links().onShape(() -> process.ifPresent(ServerProcess::linksChanged));
         node.metrics()
                 .observe(this::own)
                 .gauge(
@@ -136,9 +134,9 @@ final class RunningZooKeeper implements RunningComponent {
 
     private void run() throws InterruptedException, ExecutionException {
         if (ensembles.current().isEmpty()) {
-            servedNanos = node.ports().ticker().nanos();
+            servedNanos = node.environment().ticker().nanos();
             job.join().setInterval(wanted ? STARTING_INTERVAL : IDLE_INTERVAL);
-            if (wanted && !node.isRestoring()) {
+            if (wanted && !node.restore().isPending()) {
                 ensembles.create();
             }
             return;
@@ -149,7 +147,8 @@ final class RunningZooKeeper implements RunningComponent {
             launch(ensembles.register(folder.name(ensembles::randomName)));
         }
         Map<NodeId, ServerApi.Report> all = survey();
-        if (all.getOrDefault(node.links().self(), ServerApi.Report.NONE).isServing() && !node.isRestoring()) {
+        if (all.getOrDefault(node.links().self(), ServerApi.Report.NONE).isServing()
+                && !node.restore().isPending()) {
             open(process.orElseThrow());
         } else if (serving.isDone()) {
             serving = new CompletableFuture<>();
@@ -167,15 +166,12 @@ final class RunningZooKeeper implements RunningComponent {
                 .isPresent()) {
             process.orElseThrow().close();
             process = Optional.empty();
-            servedNanos = node.ports().ticker().nanos();
+            servedNanos = node.environment().ticker().nanos();
         }
         if (process.isEmpty() && ensemble.mayStart(server)) {
             Map<Integer, String> addresses = new TreeMap<>(ensemble.membership().addresses());
             addresses.put(server.id(), server.address());
-            Optional<TlsFiles> nodeTls =
-                    node.use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files)
-                            ? Optional.of(files)
-                            : Optional.empty();
+            Optional<TlsFiles> nodeTls = node.settings().peerTls();
             process = Optional.of(new ServerProcess(
                     node,
                     config.memory(),
@@ -201,13 +197,13 @@ final class RunningZooKeeper implements RunningComponent {
         } else {
             listen.run();
         }
-        servedNanos = node.ports().ticker().nanos();
+        servedNanos = node.environment().ticker().nanos();
         serving.complete(server);
         job.join().setInterval(INTERVAL);
     }
 
     private boolean isOverdue() {
-        return node.ports().ticker().since(servedNanos).compareTo(START_TIMEOUT) > 0;
+        return node.environment().ticker().since(servedNanos).compareTo(START_TIMEOUT) > 0;
     }
 
     private Set<Integer> servingIds() {
@@ -240,7 +236,7 @@ final class RunningZooKeeper implements RunningComponent {
         if (!error.isEmpty()) {
             return new ComponentStatus(ComponentStatus.State.FAILED, error);
         }
-        if (node.isRestoring() || (own.isServing() && !serving.isDone())) {
+        if (node.restore().isPending() || (own.isServing() && !serving.isDone())) {
             return described(ComponentStatus.State.STARTING, "opening its port");
         }
         if (!own.isServing()) {

@@ -49,7 +49,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         this.supervisor = Supervisor.start(
                 new Supervisor.Settings("zookeeper", ChildJvm.memoryBytesMax(heapBytes), POLL_INTERVAL),
                 this,
-                node.ports());
+                node.environment());
     }
 
     ServerApi.Launch launch() {

@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import meridian.component.BackupSource;
-import meridian.component.BackupSources;
 import meridian.component.NodeContext;
 
 /** One component's backup, kept in memory, for the tests of its {@link BackupSource}. */
@@ -28,7 +27,7 @@ public final class MemoryBackup implements BackupSource.Items {
     }
 
     private BackupSource source(NodeContext node) {
-        return node.use(BackupSources.class).all().stream()
+        return node.report().backupSources().stream()
                 .filter(each -> each.kind().equals(kind))
                 .findFirst()
                 .orElseThrow();

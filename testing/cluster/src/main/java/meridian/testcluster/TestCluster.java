@@ -36,7 +36,6 @@ import meridian.base.NodeId;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.net.LinkShape;
-import meridian.net.NettyTransport;
 import meridian.node.FolderLock;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
@@ -242,8 +241,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private void shape(int node, int other, LinkShape shape) {
-        node(node).use(NettyTransport.class).shape(id(other), shape);
-        node(other).use(NettyTransport.class).shape(id(node), shape);
+        node(node).links().shape(id(other), shape);
+        node(other).links().shape(id(node), shape);
     }
 
     private NodeId id(int node) {
@@ -278,7 +277,7 @@ public final class TestCluster implements AutoCloseable {
         shape(node, LinkShape.severed());
         children.forEach(ProcessHandle::destroyForcibly);
         stop(node);
-        running.keySet().forEach(other -> node(other).use(NettyTransport.class).shape(killed, LinkShape.NONE));
+        running.keySet().forEach(other -> node(other).links().shape(killed, LinkShape.NONE));
     }
 
     private static boolean hasOpenFileIn(ProcessHandle process, Path folder) {

@@ -26,7 +26,6 @@ import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.FaultTolerance;
 import meridian.component.Impact;
-import meridian.component.NodeReport;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
 import org.assertj.core.api.Assertions;
@@ -136,9 +135,7 @@ public abstract class ComponentContract {
 
     protected final ComponentStatus status(int node) {
         return Objects.requireNonNull(
-                ComponentStatus.allOf(cluster().node(node).use(NodeReport.class).status())
-                        .get(component().name()),
-                "it has no status");
+                cluster().node(node).report().statuses().get(component().name()), "it has no status");
     }
 
     protected final ClusterCommands commands() {
@@ -349,7 +346,7 @@ public abstract class ComponentContract {
     }
 
     private Impact.Availability predictedImpact(int node) {
-        FaultTolerance.Survey survey = cluster().node(node).use(FaultTolerance.Survey.class);
+        FaultTolerance.Survey survey = cluster().node(node).report().survey();
         return await(
                 "a complete survey",
                 () -> survey.take().join().nodes().getOrDefault("n" + (node + 1), Impact.Availability.UNKNOWN),

@@ -12,7 +12,6 @@ import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
-import meridian.component.NodeReport;
 import meridian.component.RunningComponent;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -94,9 +93,7 @@ final class Seeding implements Component<Boolean> {
 
     /** Why it is not served yet. */
     private static Optional<String> pending(NodeContext node, DevPlan.Served served) {
-        ComponentStatus status = ComponentStatus.allOf(
-                        node.use(NodeReport.class).status())
-                .get(served.component().name());
+        ComponentStatus status = node.report().statuses().get(served.component().name());
         if (status == null
                 || SERVING.contains(status.state())
                 || (served.protocol().isLazyInDev() && status.state().isSettled())) {
@@ -110,9 +107,9 @@ final class Seeding implements Component<Boolean> {
     }
 
     private void await(NodeContext node, Supplier<Optional<String>> pending) {
-        long begin = node.ports().ticker().nanos();
+        long begin = node.environment().ticker().nanos();
         for (Optional<String> reason = pending.get(); reason.isPresent(); reason = pending.get()) {
-            if (done.isDone() || node.ports().ticker().since(begin).compareTo(TIMEOUT) > 0) {
+            if (done.isDone() || node.environment().ticker().since(begin).compareTo(TIMEOUT) > 0) {
                 throw new Refusal("Not ready after " + TIMEOUT.toSeconds() + " s: " + reason.get());
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());

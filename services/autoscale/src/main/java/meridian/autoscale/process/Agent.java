@@ -27,7 +27,6 @@ import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 
@@ -72,7 +71,8 @@ public final class Agent implements AutoCloseable {
         this.usage = node.cluster()
                 .rpc(
                         Rpc.Spec.of("autoscale-endpoint-used", String.class, Boolean.class),
-                        address -> node.find(GatewayLoad.class)
+                        address -> node.services()
+                                .find(GatewayLoad.class)
                                 .filter(gateway -> gateway.uses(Address.parse(address)))
                                 .isPresent());
         if (config.enabled()) {
@@ -177,11 +177,11 @@ public final class Agent implements AutoCloseable {
     }
 
     private CompletableFuture<?> publish(List<ServiceDirectory.Registration> ready) {
-        return node.use(ServiceDirectory.class).publish("autoscale", ready);
+        return node.services().use(ServiceDirectory.class).publish("autoscale", ready);
     }
 
     Address address(int port) {
-        return new Address(node.use(NodeLocality.class).host(), port);
+        return new Address(node.locality().host(), port);
     }
 
     /** Whether a gateway may still send requests to this port. One that is alive but slow to respond may. */
@@ -196,8 +196,8 @@ public final class Agent implements AutoCloseable {
     synchronized int assignPort(String instance) {
         ports.remove(instance);
         for (int i = 0; i < PORT_ATTEMPTS_MAX; i++) {
-            int port =
-                    config.firstPort() + node.ports().randomness().nextInt(config.lastPort() - config.firstPort() + 1);
+            int port = config.firstPort()
+                    + node.environment().randomness().nextInt(config.lastPort() - config.firstPort() + 1);
             if (!ports.containsValue(port) && isFree(port)) {
                 ports.put(instance, port);
                 return port;

@@ -18,9 +18,9 @@ import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.server.Refusal;
+import meridian.server.TlsFiles;
 
 /**
  * What {@code meridian env} prints, for the instances on this node. Those of one user share a token, so that an instance can
@@ -38,7 +38,7 @@ final class ClientVariables {
     }
 
     Map<String, String> of(String user) {
-        NodeReport report = node.use(NodeReport.class);
+        NodeReport report = node.report();
         JsonNode status = report.status();
         Optional<Remote.ClientTls> tls = tls(status);
         Optional<ClientProtocol.Login> login = login(user);
@@ -65,14 +65,16 @@ final class ClientVariables {
 
     /** The node's certificate names its host, but need not name the loopback address. */
     private Address reachable(Address address) {
-        return address.isWildcard() ? new Address(node.use(NodeLocality.class).host(), address.port()) : address;
+        return address.isWildcard() ? new Address(node.locality().host(), address.port()) : address;
     }
 
     private Optional<Remote.ClientTls> tls(JsonNode status) {
         if (!status.path("client").asText().startsWith("https:")) {
             return Optional.empty();
         }
-        Path authorities = node.peerAuthorities()
+        Path authorities = node.settings()
+                .peerTls()
+                .flatMap(TlsFiles::authorities)
                 .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node with client.tls"));
         return Optional.of(new Remote.ClientTls(authorities, null, null));
     }

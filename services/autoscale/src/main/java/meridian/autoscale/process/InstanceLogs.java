@@ -41,7 +41,7 @@ public final class InstanceLogs implements AutoCloseable {
 
     InstanceLogs(NodeContext node, long fileBytes) {
         this.node = node;
-        this.disk = node.ports().disk();
+        this.disk = node.environment().disk();
         this.folder = node.folder().resolve("autoscale");
         this.bounds = new LineLog.Bounds(fileBytes, 1, QUEUED_LINES_MAX);
         this.tails = node.cluster().rpc(Rpc.Spec.bulk("autoscale-logs", String.class, String.class), this::tail);
@@ -65,7 +65,7 @@ public final class InstanceLogs implements AutoCloseable {
     }
 
     private String now() {
-        return TIME.format(Instant.ofEpochMilli(node.ports().clock().unixMillis()));
+        return TIME.format(Instant.ofEpochMilli(node.environment().clock().unixMillis()));
     }
 
     private LineLog<String> open(String target) {

@@ -62,12 +62,12 @@ final class ManagedProcess implements Supervisor.Program {
         this.target = target;
         this.id = id;
         this.spec = spec;
-        this.ticker = agent.node.ports().ticker();
+        this.ticker = agent.node.environment().ticker();
     }
 
     void start() {
         supervisor.complete(Supervisor.start(
-                new Supervisor.Settings(id, spec.memoryBytes(), CHECK_INTERVAL), this, agent.node.ports()));
+                new Supervisor.Settings(id, spec.memoryBytes(), CHECK_INTERVAL), this, agent.node.environment()));
     }
 
     @Override

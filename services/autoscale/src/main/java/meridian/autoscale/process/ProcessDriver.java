@@ -125,7 +125,8 @@ public final class ProcessDriver implements Driver {
                         target.policy().max(),
                         () -> target.name() + "-"
                                 + HexFormat.of()
-                                        .toHexDigits(node.ports().randomness().nextLong(), 8));
+                                        .toHexDigits(
+                                                node.environment().randomness().nextLong(), 8));
         if (!next.equals(fleet)) {
             fence.commit(txn -> row.put(txn, next));
         }

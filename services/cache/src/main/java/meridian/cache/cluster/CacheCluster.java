@@ -160,7 +160,7 @@ public final class CacheCluster {
                                 node.context().state(),
                                 caches.get(shard).commands(),
                                 around.rules(),
-                                node.context().ports(),
+                                node.context().environment(),
                                 loop,
                                 node.context().diskAlarm()::refusal));
                 caches.get(i).delegate(keys);
@@ -251,7 +251,7 @@ public final class CacheCluster {
         for (int i = 0; i < shards.size() && ageMax.isPositive(); i++) {
             LocalShard shard = shards.get(i);
             files.add(new SnapshotFile(
-                    node.context().ports().disk(),
+                    node.context().environment().disk(),
                     node.context().encryption(),
                     node.folder().resolve("shard-" + i + "-of-" + shards.size())));
             // With the lowest term, so that any node that kept running wins. Among snapshots the newest wins.
@@ -259,7 +259,7 @@ public final class CacheCluster {
                     .load(shard.cache(), ageMax)
                     .ifPresent(written -> shard.follower().inherit(1, written));
         }
-        node.context().ports().disk().delete(node.folder());
+        node.context().environment().disk().delete(node.folder());
         return files;
     }
 

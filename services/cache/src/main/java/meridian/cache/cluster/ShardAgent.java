@@ -120,7 +120,7 @@ final class ShardAgent {
         this.links = node.context().links();
         this.threads = node.threads();
         this.timer = timer;
-        this.ticker = node.context().ports().ticker();
+        this.ticker = node.context().environment().ticker();
         this.ready = node.ready();
         this.layout = layout;
         this.region = layout.regions().areApart() ? layout.region() : "";

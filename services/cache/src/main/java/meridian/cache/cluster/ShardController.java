@@ -70,7 +70,7 @@ final class ShardController {
         this.node = node;
         this.layout = layout;
         this.agent = agent;
-        this.ticker = node.ports().ticker();
+        this.ticker = node.environment().ticker();
     }
 
     void start() {

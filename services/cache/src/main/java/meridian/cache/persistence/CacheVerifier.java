@@ -29,7 +29,10 @@ public final class CacheVerifier implements ReplicaVerifier.Groups {
         this.cache = cache;
         this.loops = loops;
         this.verifier = new ReplicaVerifier(
-                node, "cache", node.find(ReplicaVerifier.Schedule.class).orElse(ReplicaVerifier.Schedule.NEVER), this);
+                node,
+                "cache",
+                node.services().find(ReplicaVerifier.Schedule.class).orElse(ReplicaVerifier.Schedule.NEVER),
+                this);
     }
 
     @Override
@@ -46,8 +49,8 @@ public final class CacheVerifier implements ReplicaVerifier.Groups {
     public Optional<ReplicaVerifier.Finding> compare(int shard, long bytesPerSecond)
             throws InterruptedException, ExecutionException {
         ShardChecksum.Request request = new ShardChecksum.Request(
-                node.ports().randomness().nextLong(),
-                node.ports().clock().unixMillis() + EXPIRY_HORIZON.toMillis(),
+                node.environment().randomness().nextLong(),
+                node.environment().clock().unixMillis() + EXPIRY_HORIZON.toMillis(),
                 bytesPerSecond);
         List<String> copies = Tasks.supply(
                         () -> cache.shards().get(shard).requestChecksums(request), loops.apply(shard))

@@ -63,8 +63,8 @@ public final class PersistentCache implements AutoCloseable {
         this.loops = loops;
         this.mode = mode;
         this.diskAlarm = node.diskAlarm();
-        this.restore = node.use(PendingRestore.class);
-        Disk disk = node.ports().disk();
+        this.restore = node.restore();
+        Disk disk = node.environment().disk();
         disk.walk(folder).stream()
                 .filter(file -> !file.toString().endsWith(SUFFIX))
                 .forEach(disk::delete);
@@ -82,7 +82,7 @@ public final class PersistentCache implements AutoCloseable {
                             (from, message) -> Tasks.supply(() -> shard.receive(from.name(), message), host.loop)
                                     .thenCompose(response -> response));
         }
-        node.offer(CacheVerifier.class, new CacheVerifier(node, this, loops));
+        node.services().offer(CacheVerifier.class, new CacheVerifier(node, this, loops));
     }
 
     /** Refuses a configuration that would ignore existing data. */
@@ -98,7 +98,7 @@ public final class PersistentCache implements AutoCloseable {
     }
 
     private RecordFile file(String name) {
-        return new RecordFile(node.ports().disk(), node.encryption(), folder.resolve(name));
+        return new RecordFile(node.environment().disk(), node.encryption(), folder.resolve(name));
     }
 
     public List<PersistentShard> shards() {
@@ -118,7 +118,7 @@ public final class PersistentCache implements AutoCloseable {
     /** @param primaries by shard; for any thread */
     public BackupSource backupSource(IntFunction<Optional<NodeId>> primaries) {
         ShardTransfer transfer = new ShardTransfer(node, loops, shards, primaries);
-        Randomness randomness = node.ports().randomness();
+        Randomness randomness = node.environment().randomness();
         return new CacheBackup(
                 transfer,
                 shards.size(),
@@ -159,7 +159,7 @@ public final class PersistentCache implements AutoCloseable {
 
         @Override
         public Randomness randomness() {
-            return node.ports().randomness();
+            return node.environment().randomness();
         }
 
         @Override

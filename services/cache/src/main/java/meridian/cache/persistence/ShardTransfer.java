@@ -109,7 +109,7 @@ final class ShardTransfer {
     /** The caller's side of a transfer. */
     private final class Remote {
         private final int shard;
-        private final long id = node.ports().randomness().nextLong();
+        private final long id = node.environment().randomness().nextLong();
         private NodeId primary = node.links().self();
 
         Remote(int shard) {

@@ -152,8 +152,8 @@ public final class PurgeLog implements Purger {
     }
 
     private long append(Purge purge) {
-        Bytes key = Bytes.utf8(PREFIX + node.ports().clock().unixMillis() + "-"
-                + Long.toHexString(node.ports().randomness().nextLong()));
+        Bytes key = Bytes.utf8(PREFIX + node.environment().clock().unixMillis() + "-"
+                + Long.toHexString(node.environment().randomness().nextLong()));
         try {
             return run(
                             Operation.Put.of(key, Bytes.wrap(CODEC.encode().apply(purge))),
@@ -231,7 +231,7 @@ public final class PurgeLog implements Purger {
     }
 
     private void catchUp(HttpCache current) {
-        long begin = node.ports().ticker().nanos();
+        long begin = node.environment().ticker().nanos();
         OptionalLong applied = current.progress().applied();
         long head = head(read(KeyRange.single(HEAD)));
         if (applied.isEmpty() || head < applied.getAsLong()) {

@@ -65,7 +65,8 @@ public final class Maintenance {
         this.cluster = node.cluster();
         this.interval = interval;
         this.chunks = new ChunkRepair(objects, volumes, cluster.self().node(), grace);
-        this.scrubbed = new ScrubPosition(node.ports().disk(), node.folder().resolve("files/scrubbed"));
+        this.scrubbed =
+                new ScrubPosition(node.environment().disk(), node.folder().resolve("files/scrubbed"));
         this.buckets = new BucketMaintenance(objects);
         this.repair = cluster.rpc(REPAIR, _ -> scrub());
         this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
@@ -74,11 +75,11 @@ public final class Maintenance {
 
     /** @param metadata the group of the metadata space */
     public void start(Supplier<Replicator.Status> metadata) {
-        restsUntilNanos = node.ports().ticker().nanos();
+        restsUntilNanos = node.environment().ticker().nanos();
         node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
         repairJob = node.jobs().every("repair", interval, this::repairPass);
         lifecycleJob = node.jobs().onLeader("lifecycle", interval, metadata, _ -> {
-            long begin = node.ports().ticker().nanos();
+            long begin = node.environment().ticker().nanos();
             expireAndCount();
             rest(lifecycleJob, interval, begin);
         });
@@ -104,8 +105,8 @@ public final class Maintenance {
         if (job != null
                 && repaired.isPresent()
                 && !isRepaired()
-                && node.ports().ticker().nanos() - restsUntilNanos > 0) {
-            restsUntilNanos = node.ports().ticker().nanos() + REPAIR_TIMEOUT.toNanos();
+                && node.environment().ticker().nanos() - restsUntilNanos > 0) {
+            restsUntilNanos = node.environment().ticker().nanos() + REPAIR_TIMEOUT.toNanos();
             job.trigger();
         }
     }
@@ -126,9 +127,10 @@ public final class Maintenance {
     /** A lost member counts as draining, so that its chunks are replicated elsewhere. */
     public List<ClusterMember> members() {
         return cluster.members().stream()
-                .map(each -> each.isAlive() || !node.use(Spaces.class).isLost(each.node())
-                        ? each
-                        : new ClusterMember(each.site(), each.liveness(), true, each.roundTrip()))
+                .map(each ->
+                        each.isAlive() || !node.services().use(Spaces.class).isLost(each.node())
+                                ? each
+                                : new ClusterMember(each.site(), each.liveness(), true, each.roundTrip()))
                 .toList();
     }
 
@@ -152,7 +154,7 @@ public final class Maintenance {
     }
 
     private void repairPass() {
-        long begin = node.ports().ticker().nanos();
+        long begin = node.environment().ticker().nanos();
         List<CompletableFuture<ChunkRepair.Report>> waiting =
                 Stream.generate(scrubs::poll).takeWhile(Objects::nonNull).toList();
         Epoch epoch = epoch();
@@ -160,7 +162,7 @@ public final class Maintenance {
             if (!waiting.isEmpty() && cluster.members().getFirst().site().equals(cluster.self())) {
                 expireAndCount();
             }
-            long now = node.ports().clock().unixMillis();
+            long now = node.environment().clock().unixMillis();
             last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0, node.diskAlarm()::wasAtReserve);
             scrubbed.set(now);
             repaired = Optional.of(epoch);
@@ -169,8 +171,8 @@ public final class Maintenance {
             waiting.forEach(each -> each.completeExceptionally(e));
             throw e;
         }
-        restsUntilNanos = node.ports().ticker().nanos()
-                + node.ports().ticker().since(begin).multipliedBy(REST).toNanos();
+        restsUntilNanos = node.environment().ticker().nanos()
+                + node.environment().ticker().since(begin).multipliedBy(REST).toNanos();
         rest(
                 repairJob,
                 last.missing() > 0 || !isRepaired() ? Collections.min(List.of(RETRY, interval)) : interval,
@@ -178,13 +180,13 @@ public final class Maintenance {
     }
 
     private void expireAndCount() {
-        buckets.expireAndCount(Instant.ofEpochMilli(node.ports().clock().unixMillis()));
+        buckets.expireAndCount(Instant.ofEpochMilli(node.environment().clock().unixMillis()));
     }
 
     private void rest(@Nullable Job job, Duration atLeast, long beginNanos) {
         if (job != null) {
-            job.setInterval(Collections.max(
-                    List.of(atLeast, node.ports().ticker().since(beginNanos).multipliedBy(REST))));
+            job.setInterval(Collections.max(List.of(
+                    atLeast, node.environment().ticker().since(beginNanos).multipliedBy(REST))));
         }
     }
 

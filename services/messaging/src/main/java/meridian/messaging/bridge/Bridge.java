@@ -28,7 +28,7 @@ public record Bridge(String name, String subject, String topic, boolean toTopic,
                 .ifPresent(_ -> {
                     throw new Refusal("The bridge's owner has lost a permission.");
                 });
-        return node.find(Topics.class).orElseThrow(() -> new Refusal("This node runs without Kafka."));
+        return node.services().find(Topics.class).orElseThrow(() -> new Refusal("This node runs without Kafka."));
     }
 
     /** A bridge's work on this node. */

@@ -45,7 +45,7 @@ public final class Mesh implements Router.Peers {
     public Mesh(Broker broker) {
         this.broker = broker;
         this.self = broker.node().cluster().self();
-        this.epoch = broker.node().ports().randomness().nextLong();
+        this.epoch = broker.node().environment().randomness().nextLong();
     }
 
     /** @param onSession called on the messaging thread after a batch of a session that is being set up */

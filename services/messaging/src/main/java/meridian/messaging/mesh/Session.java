@@ -60,7 +60,7 @@ final class Session implements FlowControl.Sink {
     Session(Broker broker, NodeId peer, Listener listener) {
         this.broker = broker;
         this.peer = peer;
-        this.id = broker.node().ports().randomness().nextLong();
+        this.id = broker.node().environment().randomness().nextLong();
         this.listener = listener;
     }
 

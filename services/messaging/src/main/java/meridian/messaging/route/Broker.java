@@ -4,7 +4,6 @@ import io.netty.channel.EventLoop;
 import java.util.HexFormat;
 import meridian.base.Address;
 import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import org.jspecify.annotations.Nullable;
 
 /** What the parts of one node's messaging share. */
@@ -13,7 +12,7 @@ public record Broker(NodeContext node, MessagingConfig config, Router router, Fl
         this(
                 node,
                 config,
-                new Router(config.subscriptionBytes(), node.ports().randomness()),
+                new Router(config.subscriptionBytes(), node.environment().randomness()),
                 new FlowControl(loop),
                 new Stats());
     }
@@ -28,13 +27,13 @@ public record Broker(NodeContext node, MessagingConfig config, Router router, Fl
     /** Where clients reach this node. */
     public Address advertised() {
         return new Address(
-                config.advertisedHost().orElse(node.use(NodeLocality.class).host()),
+                config.advertisedHost().orElse(node.locality().host()),
                 config.port().listen().port());
     }
 
     public String randomId() {
         return HexFormat.of()
                 .withUpperCase()
-                .toHexDigits(node.ports().randomness().nextLong());
+                .toHexDigits(node.environment().randomness().nextLong());
     }
 }

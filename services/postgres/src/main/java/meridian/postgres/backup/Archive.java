@@ -33,7 +33,9 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
 
     /** Empty on a node without files. */
     public static Optional<Archive> of(NodeContext node, String database) {
-        return node.find(Buckets.class).map(buckets -> new Archive(buckets, node.use(ObjectSource.class), database));
+        return node.services()
+                .find(Buckets.class)
+                .map(buckets -> new Archive(buckets, node.services().use(ObjectSource.class), database));
     }
 
     /** @param file in {@code pg_wal} */

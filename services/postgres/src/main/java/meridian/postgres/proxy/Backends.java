@@ -91,7 +91,7 @@ public final class Backends {
             client.closeFuture().addListener(_ -> Tunnels.closeAfterWrites(server));
             return new RelayHandler(server);
         }
-        long stream = node.ports().randomness().nextLong();
+        long stream = node.environment().randomness().nextLong();
         Tunnels.End end = tunnels.open(stream, new NodeId(host), client, request.window());
         try {
             PostgresException.await(open.call(new NodeId(host), new Open(self, stream, request), TIMEOUT));

@@ -110,7 +110,7 @@ public final class Frontend implements AutoCloseable {
 
     private Port listen(PortConfig address, Backends.Purpose purpose) {
         Port port = new Port(
-                node.listen(address, config.connectionsMax()),
+                node.listeners().bind(address, config.connectionsMax()),
                 purpose,
                 address.tls().isPresent());
         port.listener.acceptBeforeTls(client -> client.channel().pipeline().addLast(new Handshake(this, port, client)));

@@ -49,8 +49,8 @@ public final class DnsResponder {
         this.recursors = new Recursors(config.recursors());
         this.rateLimit = new ResponseRateLimit(
                 config.responsesPerSecond(),
-                registry.node().ports().ticker(),
-                registry.node().ports().randomness());
+                registry.node().environment().ticker(),
+                registry.node().environment().randomness());
         this.limited = Counter.builder("meridian.registry.dns.limited")
                 .description("DNS responses that the rate limit has dropped or truncated")
                 .register(registry.node().metrics().registry());

@@ -38,7 +38,7 @@ public final class DnsServer implements AutoCloseable {
 
     public DnsServer(NodeContext node, Address address, DnsResponder responder) {
         this.responder = responder;
-        this.listener = node.listen(sockets, DnsConfig.PORT, address, CONNECTIONS_MAX, new Datagrams());
+        this.listener = node.listeners().bind(sockets, DnsConfig.PORT, address, CONNECTIONS_MAX, new Datagrams());
         // No connection is marked as in use, so at the limit the client with the most loses its oldest.
         listener.accept(client -> client.channel()
                 .pipeline()

@@ -82,7 +82,8 @@ final class GeoZone {
                         && service.apply(region).healthy().size() >= name.healthyMin())
                 .toList();
         Stream<String> drawn = healthy.stream()
-                .filter(region -> registry.node().ports().randomness().nextInt(PERCENT) < weight.applyAsInt(region));
+                .filter(region ->
+                        registry.node().environment().randomness().nextInt(PERCENT) < weight.applyAsInt(region));
         return Stream.concat(
                         Stream.of(drawn, healthy.stream(), regions.stream())
                                 .flatMap(each -> each)

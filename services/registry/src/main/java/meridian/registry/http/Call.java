@@ -113,7 +113,7 @@ record Call(
     }
 
     Predicate<JsonNode> filter() {
-        Ticker ticker = registry.node().ports().ticker();
+        Ticker ticker = registry.node().environment().ticker();
         long start = ticker.nanos();
         return Filter.parse(parameter("filter"), () -> {
             if (ticker.since(start).compareTo(FILTER_TIME_MAX) > 0) {

@@ -147,6 +147,7 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
                             .orElse(withoutLogin));
         }
         CompletableFuture<Caller> caller = registry.node()
+                .access()
                 .callers()
                 .identify(token, request.certified(), withoutLogin)
                 .thenApply(reply -> reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED);

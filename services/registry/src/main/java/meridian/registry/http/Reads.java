@@ -80,7 +80,7 @@ final class Reads {
         long millis =
                 requested.isZero() ? WAIT_DEFAULT.toMillis() : Math.min(requested.toMillis(), WAIT_MAX.toMillis());
         return Duration.ofMillis(
-                millis + registry.node().ports().randomness().nextInt((int) millis / JITTER_DIVISOR + 1));
+                millis + registry.node().environment().randomness().nextInt((int) millis / JITTER_DIVISOR + 1));
     }
 
     private CompletableFuture<AdminResponse> read(Call call, Routes.Query query, Bytes topic) {

@@ -22,7 +22,7 @@ public record Registry(
         Supplier<CompletableFuture<?>> ready) {
     /** For sessions and prepared queries. */
     public String newId() {
-        Randomness randomness = node.ports().randomness();
+        Randomness randomness = node.environment().randomness();
         return new UUID(randomness.nextLong(), randomness.nextLong()).toString();
     }
 }
