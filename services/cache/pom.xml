@@ -38,6 +38,23 @@
     </dependency>
   </dependencies>
 
+  <build>
+    <plugins>
+      <!-- The simulated scenarios among the tests are also run by testing/simulation. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>scenarios</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
   <profiles>
     <profile>
       <id>tests</id>

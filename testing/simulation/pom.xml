@@ -40,7 +40,17 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-spaces</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-cache</artifactId>
+    </dependency>
     <!-- The scenarios are in the test sources of their modules. -->
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-cache</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+    </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-store</artifactId>

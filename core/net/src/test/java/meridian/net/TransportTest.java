@@ -152,7 +152,11 @@ class TransportTest {
         NettyTransport b = nodes.start("b");
         introduce(a, b);
         assertThat(failure(a.call(b.self(), URGENT, bytes(), LONG)).delivery()).isEqualTo(Delivery.NONE);
+        assertThat(failure(a.call(b.self(), URGENT, bytes(), LONG)).isUnserved())
+                .isTrue();
         NodeId outsider = new NodeId("outsider");
+        assertThat(failure(a.call(outsider, URGENT, bytes(), LONG)).isUnserved())
+                .isFalse();
         assertThat(failure(a.call(outsider, URGENT, bytes(), LONG)).delivery()).isEqualTo(Delivery.NONE);
     }
 

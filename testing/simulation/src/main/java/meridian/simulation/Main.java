@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Machine;
+import meridian.cache.persistence.CacheScenarios;
 import meridian.coordination.CoordinationScenarios;
 import meridian.detection.DetectionScenarios;
 import meridian.failover.FailoverScenarios;
@@ -56,7 +57,8 @@ public final class Main implements Callable<Integer> {
             SpacesScenarios.SHARDS,
             ReadLeaseScenarios.READ_LEASES,
             DetectionScenarios.DETECTION,
-            FailoverScenarios.POSTGRES);
+            FailoverScenarios.POSTGRES,
+            CacheScenarios.CACHE);
 
     static final List<Canary> CANARIES = Stream.of(
                     StoreScenarios.storeCanaries(),
@@ -68,7 +70,8 @@ public final class Main implements Callable<Integer> {
                     SpacesScenarios.shardCanaries(),
                     ReadLeaseScenarios.canaries(),
                     DetectionScenarios.canaries(),
-                    FailoverScenarios.canaries())
+                    FailoverScenarios.canaries(),
+                    CacheScenarios.canaries())
             .flatMap(List::stream)
             .toList();
 

@@ -7,9 +7,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import meridian.base.Bytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A candidate's attempt to become the primary: it fences the voters, and wins if it has every committed write. */
 final class Election {
+    private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+
     /** How long it waits for the remaining voters, which may have uncommitted writes that {@code everysec} has acknowledged. */
     private static final int GRACE_POLLS = 2;
 
@@ -20,6 +24,7 @@ final class Election {
     private final Map<String, Position> votes = new HashMap<>();
     private final Set<String> asking = new HashSet<>();
     private int polls;
+    private String loggedReason = "";
 
     Election(ShardCopy copy, ShardHost host, Quorum quorum, LongConsumer onEpoch) {
         this.copy = copy;
@@ -42,8 +47,20 @@ final class Election {
         if (enough && !isBehind() && copy.corruption().isEmpty()) {
             return true;
         }
+        logWait(voters);
         voters.stream().filter(node -> !node.equals(host.self())).forEach(this::ask);
         return false;
+    }
+
+    private void logWait(List<String> voters) {
+        String reason = copy.corruption()
+                .orElseGet(() -> isBehind()
+                        ? "another copy is newer"
+                        : "only " + votes.keySet() + " of the voters " + voters + " have answered");
+        if (!reason.equals(loggedReason)) {
+            loggedReason = reason;
+            LOG.info("The election for {} in epoch {} waits: {}", copy.name(), quorum.epoch(), reason);
+        }
     }
 
     /** A voter without data does not count: it may have lost writes that it had confirmed. */

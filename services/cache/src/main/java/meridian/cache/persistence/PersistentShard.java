@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.Invariant;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Persistence;
 import meridian.cache.engine.ReplicationFeed;
@@ -18,8 +19,65 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's role in a persistent shard: replica, candidate or primary. The shard map only nominates a candidate; safety
- * rests on the {@link Quorum} in the store. Used by the shard's thread.
+ * Replicates one shard of the persistent cache, so that no committed write is lost in a failover or a power loss. Each
+ * node has one instance per shard, which only the shard's thread uses.
+ *
+ * <p>The protocol resembles Raft, with two differences. The primary executes a command first and logs its effects
+ * afterwards, because the effects of a script are not known in advance. And a shard's <em>epoch</em> (Raft's term) and
+ * <em>voters</em> (the nodes whose copies count) are kept in the cluster's store, as its {@link Quorum}. The shard map
+ * only nominates a primary. It may be stale or differ between nodes, which delays writes but cannot lose them.
+ *
+ * <h2>States</h2>
+ *
+ * <ul>
+ *   <li><b>Starting.</b> The node has replayed its file. It refuses all messages until it has read the epoch from the
+ *       store, because it does not remember which epochs it has promised to refuse.
+ *   <li><b>Replica.</b> It applies and logs the batches of the highest epoch that it has seen.
+ *   <li><b>Candidate</b> ({@link Election}). The map names this node. It increments the epoch in the store, and
+ *       <em>fences</em> the voters: each reports its last {@link Position} (epoch and index), and from then on refuses
+ *       lower epochs. The candidate wins if the voters that answered include one of every majority, and none is ahead
+ *       of it. If one is ahead, the candidate reports that, and the map nominates the node with the newest copy.
+ *   <li><b>Primary</b> ({@link Primary}). It logs an empty batch in its epoch, and serves clients once that is
+ *       committed. It stops serving while no majority is in sync.
+ * </ul>
+ *
+ * <p>A candidate or primary becomes a replica when it sees a higher epoch, or when the map names another node.
+ *
+ * <h2>A write</h2>
+ *
+ * <p>The primary collects executed commands into a {@link Batch}, appends it to its file, and sends it over each
+ * {@link ReplicaLink}. The batch is <em>committed</em> once the primary and a majority of the voters (of which it is
+ * normally one) have fsynced it. With {@code persistence: always} every reply, also to a read, is held until all
+ * earlier writes are committed. With {@code everysec} fsyncs happen once a second, and replies wait only if commits
+ * fall far behind, so acknowledged writes that are not yet committed can be lost.
+ *
+ * <h2>Invariants</h2>
+ *
+ * <ol>
+ *   <li>An epoch has at most one candidate or primary, since the store gives it to one node.
+ *   <li>A copy appends batches without gaps, and their epochs never decrease. So equal positions mean equal data.
+ *   <li>A new primary has a complete copy with every committed batch: one of the fenced voters has that batch, and
+ *       the old primary can reach no majority without them.
+ *   <li>A replica counts towards a commit only with a batch that the primary has written in its own epoch.
+ *   <li>A majority of the stored voters has every committed batch. While the primary changes the {@link Voters}, a
+ *       commit needs a majority of both sets. It stores the new set only when that has caught up and the epoch is
+ *       unchanged, and never tells a voter to delete its copy.
+ * </ol>
+ *
+ * <p>The code asserts what one node can see of these. {@code meridian simulate --only cache} checks their result.
+ *
+ * <h2>Failures</h2>
+ *
+ * <ul>
+ *   <li>A deposed primary never sends its held replies, so those writes have an unknown outcome. Until it notices, it
+ *       can serve stale reads.
+ *   <li>A replica that has missed batches gets them from the primary's backlog. If it is too far behind, or has batches
+ *       that the primary lacks, it gets a full sync, and keeps its old file until the new one is complete.
+ *   <li>A voter whose file is missing or corrupt does not count in an election, since it may have lost writes that it
+ *       had confirmed. The exception to invariant 3: if all voters that are still members have answered, none with a
+ *       corrupt file, but too few have data, the newest remaining copy wins and the node warns of possible loss.
+ *   <li>A failed write or fsync stops the node. While the store is unavailable, there is no election.
+ * </ul>
  */
 public final class PersistentShard implements Persistence {
     static final int POLLS_PER_SECOND = 10;
@@ -72,7 +130,7 @@ public final class PersistentShard implements Persistence {
             askStore(host::readQuorum, _ -> knowsEpoch = true);
         } else if (!assignment.primary().equals(host.self())
                 || !assignment.members().contains(host.self())) {
-            stepDown();
+            stepDown("the shard map no longer names this node");
         } else if (primary == null) {
             campaign(assignment);
         }
@@ -100,7 +158,7 @@ public final class PersistentShard implements Persistence {
 
     /** Deletes a copy that a majority contradicts. As after the loss of its disk, it has no vote until a full sync has ended. */
     void discard() {
-        stepDown();
+        stepDown("its copy differs from the majority");
         guarded(copy::delete);
         // The primary's next message is then out of sequence, so that it asks for the position again.
         sequence = host.randomness().nextLong();
@@ -152,8 +210,9 @@ public final class PersistentShard implements Persistence {
             LOG.warn(
                     "Most of the voters {} have no {}: continuing with the newest remaining copy",
                     won.quorum().voters(),
-                    copy.file().path().getFileName());
+                    copy.name());
         }
+        LOG.info("Elected for {} in epoch {}: no voter that answered is ahead of {}", copy.name(), epoch, position());
         election = null;
         primary = new Primary(copy, host, won.quorum(), mode == Mode.ALWAYS, seen -> {
             observe(seen);
@@ -170,11 +229,14 @@ public final class PersistentShard implements Persistence {
                 // Its shard map is probably stale.
                 nextElection = polls + POLLS_PER_SECOND;
             }
-            stepDown();
+            stepDown("epoch " + seen + " has begun");
         }
     }
 
-    private void stepDown() {
+    private void stepDown(String reason) {
+        if (primary != null || election != null) {
+            LOG.info("Stepping down for {}: {}", copy.name(), reason);
+        }
         election = null;
         if (primary != null) {
             primary.close();
@@ -189,6 +251,7 @@ public final class PersistentShard implements Persistence {
         observe(message.epoch());
         boolean accepted = knowsEpoch && message.epoch() == epoch && accept(message);
         if (accepted) {
+            Invariant.check(primary == null && election == null, "only one node sends in epoch %d", epoch);
             sequence = message.sequence();
             servingPrimary = message.serving() ? from : "";
             lastMessage = polls;

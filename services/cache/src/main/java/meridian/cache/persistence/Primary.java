@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Invariant;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.Persistence;
@@ -67,6 +68,8 @@ final class Primary implements ReplicationFeed {
 
     /** @param onProgress gets the epoch of each response */
     Primary(ShardCopy copy, ShardHost host, Quorum quorum, boolean always, LongConsumer onProgress) {
+        Invariant.check(!copy.isPartial() && copy.corruption().isEmpty(), "a primary has a complete copy");
+        Invariant.check(quorum.epoch() > copy.position().epoch(), "a primary begins a new epoch");
         this.copy = copy;
         this.host = host;
         this.epoch = quorum.epoch();
@@ -140,6 +143,7 @@ final class Primary implements ReplicationFeed {
     }
 
     private void deleteCopy(String node) {
+        Invariant.check(!voters.contains(node), "a voter keeps its copy");
         if (deleted.add(node)) {
             new Message(Message.Kind.DELETE, epoch, 0, true, Bytes.EMPTY).send(host, node, response -> {
                 if (!response.accepted()) {

@@ -7,10 +7,14 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Invariant;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The primary's stream to one replica. After any failure a new link replaces it. */
 final class ReplicaLink {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaLink.class);
     private static final int PART_BYTES = 512 << 10;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
@@ -54,6 +58,11 @@ final class ReplicaLink {
             missing.get().forEach(batch -> enqueue(batch, false));
             requestFsync();
         } else {
+            LOG.info(
+                    "Sending all of {} to {}: the backlog cannot continue its copy at {}",
+                    copy.name(),
+                    node,
+                    replica.position());
             fullSync = new Snapshot(copy.cache());
             send(
                     Message.Kind.FULL,
@@ -135,6 +144,7 @@ final class ReplicaLink {
         } else if (kind == Message.Kind.FENCE) {
             begin(response);
         } else if (!response.partial() && response.position().epoch() == primary.epoch()) {
+            Invariant.check(!response.position().isAfter(copy.position()), "no replica is ahead of its primary");
             // As in Raft, batches of earlier epochs are only committed by one of this epoch.
             applied = Math.max(applied, response.position().index());
             if (kind == Message.Kind.FSYNC) {

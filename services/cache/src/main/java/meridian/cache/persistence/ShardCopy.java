@@ -54,6 +54,11 @@ final class ShardCopy {
         return file;
     }
 
+    /** Returns the name of its file, which identifies the shard in the log. */
+    String name() {
+        return String.valueOf(file.path().getFileName());
+    }
+
     Position position() {
         return position;
     }
@@ -138,6 +143,7 @@ final class ShardCopy {
     /** Logs a batch whose commands have been executed. */
     void append(Batch batch) {
         Invariant.check(batch.position().index() == position.index() + 1, "batches are consecutive");
+        Invariant.check(batch.position().isAfter(position), "the epochs of batches never decrease");
         if (position.equals(Position.NONE)) {
             file.beginDraft();
             file.appendToDraft(batch);

@@ -3,10 +3,10 @@ package meridian.cache.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -18,38 +18,42 @@ import meridian.cache.RandomCommands;
 import meridian.cache.cluster.Contents;
 import meridian.cache.engine.Persistence;
 import meridian.cache.persistence.SimulatedShard.Node;
+import meridian.testkit.Scenario;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import meridian.testkit.SimulatedDisk;
+import meridian.testkit.Trial;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PersistentShardTest {
-    private static final List<String> FIVE = List.of("a", "b", "c", "d", "e");
+    @TempDir
+    Path folder;
 
     private final SimulatedShard three = new SimulatedShard(1, Persistence.Mode.ALWAYS, "a", "b", "c");
 
     @Test
     void random_faults_lose_no_acknowledged_write() {
-        Seeds.forEach(
-                Seeds.of(1),
-                seed -> assertThat(lostWrites(seed, Persistence.Mode.ALWAYS)).isEmpty());
+        Seeds.of(1).forEach(trial(CacheScenarios.CACHE)::run);
     }
 
     @Test
     @Tag("long")
     void many_random_faults_lose_no_acknowledged_write() {
-        Seeds.forEach(
-                Seeds.of(100),
-                seed -> assertThat(lostWrites(seed, Persistence.Mode.ALWAYS)).isEmpty());
+        Seeds.of(100).forEach(trial(CacheScenarios.CACHE)::run);
     }
 
     @Test
     @Tag("long")
-    void the_same_faults_lose_writes_with_everysec() {
-        assertThat(lostWrites(1, Persistence.Mode.EVERYSEC)).isNotEmpty();
+    void the_injected_bugs_are_found() {
+        CacheScenarios.canaries().forEach(canary -> canary.require(trial(canary.scenario())));
+    }
+
+    private Trial trial(Scenario scenario) {
+        return new Trial(scenario, folder, Path.of("target", "simulation"));
     }
 
     private Verdict compareDuringWrites(Node primary) {
@@ -97,58 +101,6 @@ class PersistentShardTest {
         assertThat(three.node(altered).shard.isServing()).isFalse();
         assertThat(compareDuringWrites(three.elect(nextPrimary, replica, "c")).agreeing())
                 .hasSize(3);
-    }
-
-    /** Arbitrary and conflicting shard maps, partitions, crashes, power losses, and one lost disk. */
-    private static Set<String> lostWrites(long seed, Persistence.Mode mode) {
-        SeededRandomness random = new SeededRandomness(seed);
-        SimulatedShard five = new SimulatedShard(seed, mode, FIVE.toArray(String[]::new));
-        Set<String> acknowledged = new TreeSet<>();
-        five.elect("a", "b", "c");
-        int diskLoss = random.nextInt(3000);
-        for (int step = 0; step < 3000; step++) {
-            for (Node node : five.nodes.values()) {
-                String key = node.self() + step;
-                if (node.shard.isServing()) {
-                    node.request("incr", key).thenRun(() -> acknowledged.add("0/" + key));
-                }
-            }
-            five.run(random.nextInt(60));
-            five.poll();
-            injectFault(five, random);
-            if (step == diskLoss) {
-                five.loseDisk(random.pick(FIVE));
-            }
-        }
-        FIVE.forEach(five::losePower);
-        String newest = FIVE.stream()
-                .reduce((one, other) -> five.node(one)
-                                .shard
-                                .position()
-                                .isAfter(five.node(other).shard.position())
-                        ? one
-                        : other)
-                .orElseThrow();
-        Map<String, String> contents = Contents.of(five.elect(newest, FIVE.toArray(String[]::new)).cache);
-        five.nodes.values().forEach(node -> assertThat(Contents.of(node.cache)).isEqualTo(contents));
-        assertThat(acknowledged).isNotEmpty();
-        assertThat(Set.copyOf(contents.values())).as("each was applied once").hasSize(1);
-        acknowledged.removeAll(contents.keySet());
-        return acknowledged;
-    }
-
-    private static void injectFault(SimulatedShard five, SeededRandomness random) {
-        Node any = five.node(random.pick(FIVE));
-        switch (random.nextInt(200)) {
-            case 0 -> FIVE.forEach(five::losePower);
-            case 1, 2 -> five.losePower(any.self());
-            case 3 -> five.restart(any.self(), any.disk);
-            case 4, 5, 6, 7, 8, 9 -> any.cut = true;
-            case 10, 11, 12, 13, 14 -> five.nodes.values().forEach(node -> node.cut = false);
-            case 15, 16, 17, 18, 19, 20, 21, 22, 23, 24 ->
-                five.assign(any.self(), random.pick(FIVE), random.pick(FIVE));
-            default -> {}
-        }
     }
 
     @Test

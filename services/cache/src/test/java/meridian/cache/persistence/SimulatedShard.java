@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import meridian.base.Encryption;
@@ -27,6 +28,7 @@ import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Persistence;
 import meridian.cache.engine.Settings;
+import meridian.cache.persistence.CacheScenarios.Bug;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedDisk;
 
@@ -38,6 +40,7 @@ final class SimulatedShard {
 
     final Map<String, Node> nodes = new TreeMap<>();
     long now = 1_800_000_000_000L;
+    Bug bug = Bug.NONE;
 
     private final SeededRandomness random;
     private final Persistence.Mode mode;
@@ -77,6 +80,12 @@ final class SimulatedShard {
         settle();
         assertThat(node(primary).shard.isServing()).as(primary + " serves").isTrue();
         return node(primary);
+    }
+
+    /** Tells only this node that it is the primary, so that the current one continues until it is fenced. */
+    void nominate(String name) {
+        List<String> members = List.copyOf(nodes.keySet());
+        node(name).assignment = new Assignment(name, List.copyOf(new TreeSet<>(voters())), 3, members, members);
     }
 
     void losePower(String name) {
@@ -194,10 +203,28 @@ final class SimulatedShard {
                     response.completeExceptionally(new IOException("cut"));
                 } else {
                     Node receiver = node(to);
-                    awaitResponse(receiver, receiver.shard.receive(name, message), response);
+                    awaitResponse(receiver, deliver(receiver, Message.decode(message)), response);
                 }
             });
             return response;
+        }
+
+        private CompletableFuture<byte[]> deliver(Node receiver, Message message) {
+            boolean election = message.kind() == Message.Kind.FENCE && message.sequence() == 0;
+            if (election && bug == Bug.NO_FENCE) {
+                return CompletableFuture.completedFuture(vote(message, receiver));
+            }
+            Message.Kind kind = bug == Bug.NO_REPLICA_FSYNC && message.kind() == Message.Kind.FSYNC
+                    ? Message.Kind.BATCH
+                    : message.kind();
+            CompletableFuture<byte[]> response = receiver.shard.receive(
+                    name,
+                    new Message(kind, message.epoch(), message.sequence(), message.serving(), message.body()).encode());
+            return election && bug == Bug.STALE_CANDIDATE ? response.thenApply(_ -> vote(message, this)) : response;
+        }
+
+        private static byte[] vote(Message fence, Node withPositionOf) {
+            return new Message.Response(true, fence.epoch(), withPositionOf.shard.position(), false, false).encode();
         }
 
         private void awaitResponse(Node receiver, CompletableFuture<byte[]> sent, CompletableFuture<byte[]> received) {
@@ -221,11 +248,14 @@ final class SimulatedShard {
         public CompletableFuture<Quorum> updateQuorum(UnaryOperator<Quorum> change) {
             CompletableFuture<Quorum> result = new CompletableFuture<>();
             enqueue(name + " store", () -> {
-                row = cut ? row : change.apply(row);
+                Quorum next = cut ? row : change.apply(row);
+                row = bug == Bug.VOTERS_NOT_STORED && !row.voters().isEmpty()
+                        ? new Quorum(next.epoch(), row.voters())
+                        : next;
                 if (cut || random.chance(0.1)) {
                     result.completeExceptionally(new IOException("unknown outcome"));
                 } else {
-                    result.complete(row);
+                    result.complete(next);
                 }
             });
             return result;
