@@ -60,7 +60,8 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public Optional<String> refusal(Client client, Command command, byte[][] args) {
-        Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
+        Authorizer authorizer =
+                authorizer(client.caller(), client.outlet().origin().isLocal());
         if (command.is(Flag.NO_AUTH) || authorizer.isUnlimited()) {
             return Optional.empty();
         }
@@ -79,7 +80,8 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public boolean allows(Client client, Command command, byte[][] args) {
-        Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
+        Authorizer authorizer =
+                authorizer(client.caller(), client.outlet().origin().isLocal());
         return authorizer.isUnlimited() || missing(authorizer, command, args).isEmpty();
     }
 
@@ -93,7 +95,7 @@ final class CacheAccess implements AccessRules {
     private String deny(Client client, Command command, String name) {
         audit.record(new AuditEntry(
                 client.user(),
-                client.outlet().address(),
+                client.outlet().origin().address(),
                 "Cache/" + command.name(),
                 name,
                 AuditEntry.Outcome.REFUSED,
@@ -104,7 +106,7 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
-        String address = client.outlet().address();
+        String address = client.outlet().origin().address();
         access.login(user, secret, address.substring(0, Math.max(0, address.lastIndexOf(':'))))
                 .exceptionally(_ -> Optional.empty())
                 .thenAccept(caller -> client.outlet().later(0, () -> result.accept(caller)));

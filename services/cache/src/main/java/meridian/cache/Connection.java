@@ -14,6 +14,7 @@ import meridian.access.Caller;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.ClientHandler;
 import meridian.cache.cluster.Session;
+import meridian.cache.engine.ClientOrigin;
 import meridian.server.Listener;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final CacheCluster cacheCluster;
     private final SlowReaders slow;
     private final Caller caller;
-    private final boolean insecure;
+    private final ClientOrigin origin;
 
     /** What arrived before there was a primary: TLS decrypts all of a read, also after reading was turned off. */
     private final List<ByteBuf> early = new ArrayList<>();
@@ -35,7 +36,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private @Nullable ClientHandler conversation;
 
     private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
-        this.insecure = insecure;
+        this.origin = client.channel().remoteAddress() instanceof InetSocketAddress remote
+                ? new ClientOrigin(
+                        remote.getAddress().getHostAddress() + ":" + remote.getPort(),
+                        insecure || remote.getAddress().isLoopbackAddress(),
+                        "")
+                : new ClientOrigin("", insecure, "");
         this.slow = slow;
         this.channel = client.channel();
         this.cacheCluster = cacheCluster;
@@ -148,16 +154,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     }
 
     @Override
-    public String address() {
-        return channel.remoteAddress() instanceof InetSocketAddress address
-                ? address.getAddress().getHostAddress() + ":" + address.getPort()
-                : "";
-    }
-
-    @Override
-    public boolean isLocal() {
-        return insecure
-                || (channel.remoteAddress() instanceof InetSocketAddress address
-                        && address.getAddress().isLoopbackAddress());
+    public ClientOrigin origin() {
+        return origin;
     }
 }

@@ -22,6 +22,7 @@ import meridian.base.Bytes;
 import meridian.cache.cli.RespClient;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.Session;
+import meridian.cache.engine.ClientOrigin;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
 import meridian.server.Refusal;
@@ -135,13 +136,8 @@ record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheClient 
         }
 
         @Override
-        public String address() {
-            return "127.0.0.1:0";
-        }
-
-        @Override
-        public boolean isLocal() {
-            return true;
+        public ClientOrigin origin() {
+            return new ClientOrigin("127.0.0.1:0", true, "");
         }
     }
 }

@@ -71,7 +71,7 @@ public final class ClientMemory {
         if (Long.bitCount(++evictions) == 1) {
             LOG.warn(
                     "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",
-                    account.client.address(),
+                    account.client.origin().address(),
                     account.held,
                     evictions);
         }

@@ -20,6 +20,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.CallerText;
+import meridian.cache.engine.ClientOrigin;
 import meridian.net.Service;
 import meridian.net.Transport;
 import meridian.server.Tasks;
@@ -182,10 +183,10 @@ final class ForwardingProxy {
         Passed next = new Passed(primary, shard, lastId.incrementAndGet(), client);
         passed.put(next.id, next);
         next.send(
-                message(next.id, OPEN, client.address().length())
+                message(next.id, OPEN, client.origin().address().length())
                         .varint(shard)
-                        .text(client.address())
-                        .bool(client.isLocal())
+                        .text(client.origin().address())
+                        .bool(client.origin().isLocal())
                         .text(CallerText.format(caller))
                         .toArray(),
                 0);
@@ -213,7 +214,8 @@ final class ForwardingProxy {
         Visitor visitor = new Visitor(from, in.varint());
         int kind = in.u8();
         if (kind == OPEN) {
-            visitors.put(visitor, new RemoteLine(visitor, in.number(), in.text(), in.bool()));
+            visitors.put(
+                    visitor, new RemoteLine(visitor, in.number(), new ClientOrigin(in.text(), in.bool(), from.name())));
         }
         RemoteLine line = visitors.get(visitor);
         if (line != null) {
@@ -228,18 +230,16 @@ final class ForwardingProxy {
 
     private final class RemoteLine extends Pieces implements Session.Line {
         private final Visitor visitor;
-        private final String address;
-        private final boolean local;
+        private final ClientOrigin origin;
         private final List<CompletableFuture<byte[]>> unanswered = new ArrayList<>();
         private boolean listening = true;
         private boolean closed;
         private @Nullable Session session;
 
-        RemoteLine(Visitor visitor, int shard, String address, boolean local) {
+        RemoteLine(Visitor visitor, int shard, ClientOrigin origin) {
             super(visitor.from, BACK, visitor.id, shard);
             this.visitor = visitor;
-            this.address = address;
-            this.local = local;
+            this.origin = origin;
         }
 
         CompletableFuture<byte[]> handle(int kind, ByteReader in, byte[] message) {
@@ -321,18 +321,8 @@ final class ForwardingProxy {
         }
 
         @Override
-        public String address() {
-            return address;
-        }
-
-        @Override
-        public boolean isLocal() {
-            return local;
-        }
-
-        @Override
-        public String node() {
-            return visitor.from.name();
+        public ClientOrigin origin() {
+            return origin;
         }
 
         @Override

@@ -353,7 +353,10 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     }
 
     private boolean isUnauthenticated() {
-        return cacheCluster.around().rules().isUnauthenticated(caller, client.isLocal());
+        return cacheCluster
+                .around()
+                .rules()
+                .isUnauthenticated(caller, client.origin().isLocal());
     }
 
     private boolean route(Command command, byte[][] args) {

@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import meridian.access.Caller;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
+import meridian.cache.engine.ClientOrigin;
 import meridian.cache.engine.Reply;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
@@ -61,14 +62,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         /** After pending output. */
         void close();
 
-        String address();
-
-        boolean isLocal();
-
-        /** The node that the client is connected to; empty for this one. */
-        default String node() {
-            return "";
-        }
+        ClientOrigin origin();
 
         /** Schedules a task on the session's thread. For any thread. */
         Future<?> later(long millis, Runnable task);
@@ -133,7 +127,10 @@ public final class Session implements ClientHandler, Client.Outlet {
             flush();
         } catch (RuntimeException | OutOfMemoryError e) {
             // Such as replies that need too much memory. Other clients continue.
-            LOG.warn("Disconnected {} because its command failed: {}", line.address(), e.toString());
+            LOG.warn(
+                    "Disconnected {} because its command failed: {}",
+                    line.origin().address(),
+                    e.toString());
             Tasks.report(e);
             line.close();
         } finally {
@@ -242,17 +239,7 @@ public final class Session implements ClientHandler, Client.Outlet {
     }
 
     @Override
-    public String address() {
-        return line.address();
-    }
-
-    @Override
-    public boolean isLocal() {
-        return line.isLocal();
-    }
-
-    @Override
-    public String node() {
-        return line.node();
+    public ClientOrigin origin() {
+        return line.origin();
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.Future;
+import meridian.cache.engine.ClientOrigin;
 import org.jspecify.annotations.Nullable;
 
 /** A client's session with one shard. Separates replies from pushes, and matches replies to requests. */
@@ -195,13 +196,8 @@ final class ShardConnection implements Session.Line {
     }
 
     @Override
-    public String address() {
-        return client.address();
-    }
-
-    @Override
-    public boolean isLocal() {
-        return client.isLocal();
+    public ClientOrigin origin() {
+        return client.origin();
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import meridian.cache.engine.ClientOrigin;
 import org.jspecify.annotations.Nullable;
 
 /** Connects a client to a shard on another thread. This class runs on the client's thread, {@link ShardSide} on the shard's. */
@@ -34,7 +35,7 @@ final class ThreadBridge implements ClientHandler {
         this.client = client;
         this.clientThread = CacheThreads.direct(clientLoop);
         this.shardThread = CacheThreads.direct(shardLoop);
-        this.shard = new ShardSide(shardLoop, client.address(), client.isLocal());
+        this.shard = new ShardSide(shardLoop, client.origin());
         this.requests = new Pipe(clientThread, shardThread, memory, this::end, client);
         this.replies = new Pipe(shardThread, clientThread, memory, shard::close, shard);
         shardThread.execute(() -> open.apply(shard).ifPresentOrElse(opened -> shard.handler = opened, shard::close));
@@ -151,15 +152,13 @@ final class ThreadBridge implements ClientHandler {
 
     private final class ShardSide implements Session.Line {
         private final EventLoop loop;
-        private final String address;
-        private final boolean local;
+        private final ClientOrigin origin;
         private @Nullable ClientHandler handler;
         private boolean closed;
 
-        ShardSide(EventLoop loop, String address, boolean local) {
+        ShardSide(EventLoop loop, ClientOrigin origin) {
             this.loop = loop;
-            this.address = address;
-            this.local = local;
+            this.origin = origin;
         }
 
         void receive(ByteBuf data) {
@@ -206,13 +205,8 @@ final class ThreadBridge implements ClientHandler {
         }
 
         @Override
-        public String address() {
-            return address;
-        }
-
-        @Override
-        public boolean isLocal() {
-            return local;
+        public ClientOrigin origin() {
+            return origin;
         }
 
         @Override

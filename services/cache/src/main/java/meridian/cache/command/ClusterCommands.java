@@ -32,7 +32,7 @@ final class ClusterCommands {
 
     private static void run(Call call) {
         Topology topology = call.cache().topology();
-        String node = call.client().outlet().node();
+        String node = call.client().outlet().origin().node();
         String self = node.isEmpty() ? topology.self() : node;
         Reply reply = call.reply();
         switch (call.option(1)) {
@@ -88,20 +88,13 @@ final class ClusterCommands {
 
     private static void node(Reply reply, Place place, String role) {
         reply.map(7);
-        reply.bulk("id");
-        reply.bulk(id(place.name()));
-        reply.bulk("port");
-        reply.number(place.port());
-        reply.bulk("ip");
-        reply.bulk(place.host());
-        reply.bulk("endpoint");
-        reply.bulk(place.host());
-        reply.bulk("role");
-        reply.bulk(role);
-        reply.bulk("replication-offset");
-        reply.number(0);
-        reply.bulk("health");
-        reply.bulk("online");
+        reply.field("id", id(place.name()));
+        reply.field("port", place.port());
+        reply.field("ip", place.host());
+        reply.field("endpoint", place.host());
+        reply.field("role", role);
+        reply.field("replication-offset", 0);
+        reply.field("health", "online");
     }
 
     /** One line per node. The primary of any shard is a master, even if it also has replicas. */

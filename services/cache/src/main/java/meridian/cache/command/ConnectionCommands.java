@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import meridian.cache.engine.Cache;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
@@ -28,11 +27,7 @@ final class ConnectionCommands {
             OF.other(
                     "echo", 2, "Returns the given string.", call -> call.reply().bulk(call.word(1))),
             OF.other("select", 2, "Selects a database.", call -> {
-                long number = call.number(1);
-                if (number < 0 || number >= Cache.DATABASES) {
-                    throw new CommandError("ERR DB index is out of range");
-                }
-                call.client().use(call.cache().database((int) number));
+                call.client().use(KeyCommands.database(call, call.number(1)));
                 call.reply().ok();
             }),
             OF.other(
@@ -79,7 +74,7 @@ final class ConnectionCommands {
 
     private static void ping(Call call) {
         if (call.count() > 2) {
-            throw new CommandError("ERR wrong number of arguments for 'ping' command");
+            throw CommandError.arity("ping");
         }
         boolean listening = !call.client().isResp3() && call.client().isSubscribed();
         if (listening) {
@@ -145,18 +140,12 @@ final class ConnectionCommands {
         }
         Reply reply = client.reply();
         reply.map(7);
-        reply.bulk("server");
-        reply.bulk("redis");
-        reply.bulk("version");
-        reply.bulk(ServerCommands.VERSION);
-        reply.bulk("proto");
-        reply.number(third ? 3 : 2);
-        reply.bulk("id");
-        reply.number(client.id());
-        reply.bulk("mode");
-        reply.bulk("standalone");
-        reply.bulk("role");
-        reply.bulk("master");
+        reply.field("server", "redis");
+        reply.field("version", ServerCommands.VERSION);
+        reply.field("proto", third ? 3 : 2);
+        reply.field("id", client.id());
+        reply.field("mode", "standalone");
+        reply.field("role", "master");
         reply.bulk("modules");
         reply.array(0);
     }
@@ -246,8 +235,7 @@ final class ConnectionCommands {
         reply.bulk("flags");
         reply.set(flags.size());
         flags.keySet().forEach(reply::bulk);
-        reply.bulk("redirect");
-        reply.number(redirect(call.client()));
+        reply.field("redirect", redirect(call.client()));
         reply.bulk("prefixes");
         reply.bulks(tracking == null ? List.of() : tracking.prefixes());
     }
@@ -256,7 +244,7 @@ final class ConnectionCommands {
         List<Client> found = new ArrayList<>();
         if (call.count() == 3) {
             call.cache().clients().stream()
-                    .filter(each -> each.outlet().address().equals(call.text(2)))
+                    .filter(each -> each.outlet().origin().address().equals(call.text(2)))
                     .forEach(found::add);
             if (found.isEmpty()) {
                 throw new CommandError("ERR No such client");
@@ -273,7 +261,7 @@ final class ConnectionCommands {
                     }
                     case "addr" ->
                         call.cache().clients().stream()
-                                .filter(each -> each.outlet().address().equals(value))
+                                .filter(each -> each.outlet().origin().address().equals(value))
                                 .forEach(found::add);
                     case "user" ->
                         call.cache().clients().stream()

@@ -1,5 +1,7 @@
 package meridian.cache.command;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
@@ -22,13 +24,12 @@ public final class Dump {
 
     /** @param packed as {@link ValueCodec} writes it */
     public static byte[] of(byte[] packed) {
-        byte[] dump = Arrays.copyOf(packed, packed.length + OVERHEAD);
-        dump[packed.length] = MARK;
-        int sum = sum(packed);
-        for (int i = 1; i < OVERHEAD; i++) {
-            dump[packed.length + i] = (byte) (sum >>> ((i - 1) * Byte.SIZE));
-        }
-        return dump;
+        return ByteBuffer.allocate(packed.length + OVERHEAD)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(packed)
+                .put(MARK)
+                .putInt(sum(packed))
+                .array();
     }
 
     private static int sum(byte[] packed) {
@@ -40,11 +41,9 @@ public final class Dump {
     static void read(byte[] dump, Database database, byte[] key, long end) {
         int length = dump.length - OVERHEAD;
         byte[] packed = length < 1 ? new byte[0] : Arrays.copyOf(dump, length);
-        int sum = sum(packed);
-        boolean whole = length >= 1 && dump[length] == MARK;
-        for (int i = 1; whole && i < OVERHEAD; i++) {
-            whole = dump[length + i] == (byte) (sum >>> ((i - 1) * Byte.SIZE));
-        }
+        boolean whole = length >= 1
+                && dump[length] == MARK
+                && ByteBuffer.wrap(dump).order(ByteOrder.LITTLE_ENDIAN).getInt(length + 1) == sum(packed);
         if (!whole && !RedisDump.hasValidChecksum(dump)) {
             throw new CommandError("ERR DUMP payload version or checksum are wrong");
         }

@@ -30,7 +30,7 @@ record GeoPoint(double longitude, double latitude) {
     private long hash(double latitudeMax) {
         long row = part(latitude, latitudeMax);
         long column = part(longitude, LONGITUDE_MAX);
-        return cacheCluster(row) | cacheCluster(column) << 1;
+        return spread(row) | spread(column) << 1;
     }
 
     private static long part(double degrees, double max) {
@@ -38,12 +38,12 @@ record GeoPoint(double longitude, double latitude) {
     }
 
     /** Every second bit is then free. */
-    private static long cacheCluster(long value) {
-        long cacheCluster = 0;
+    private static long spread(long value) {
+        long spread = 0;
         for (int i = 0; i < BITS; i++) {
-            cacheCluster |= (value >>> i & 1) << (2 * i);
+            spread |= (value >>> i & 1) << (2 * i);
         }
-        return cacheCluster;
+        return spread;
     }
 
     /** The standard geohash, whose latitudes reach the poles. */
@@ -93,10 +93,10 @@ record GeoPoint(double longitude, double latitude) {
             return ((hash + 1) << (2 * (BITS - bits))) - 1;
         }
 
-        private static long gather(long cacheCluster) {
+        private static long gather(long spread) {
             long value = 0;
             for (int i = 0; i < BITS; i++) {
-                value |= (cacheCluster >>> (2 * i) & 1) << i;
+                value |= (spread >>> (2 * i) & 1) << i;
             }
             return value;
         }

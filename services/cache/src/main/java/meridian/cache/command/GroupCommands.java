@@ -34,7 +34,7 @@ final class GroupCommands {
         String what = call.option(1);
         int arity = ARITIES.getOrDefault(what, call.count());
         if (arity < 0 ? call.count() < -arity : call.count() != arity) {
-            throw new CommandError("ERR wrong number of arguments for 'xgroup|" + what + "' command");
+            throw CommandError.arity("xgroup|" + what);
         }
         switch (what) {
             case "create" -> create(call);
@@ -127,10 +127,10 @@ final class GroupCommands {
                 call.reply().array(stream.groups().size());
                 stream.groups().forEach((name, group) -> {
                     call.reply().map(6);
-                    field(call.reply(), "name", name);
-                    field(call.reply(), "consumers", group.consumers().size());
-                    field(call.reply(), "pending", group.pending().size());
-                    field(call.reply(), "last-delivered-id", group.last().toString());
+                    call.reply().field("name", name);
+                    call.reply().field("consumers", group.consumers().size());
+                    call.reply().field("pending", group.pending().size());
+                    call.reply().field("last-delivered-id", group.last().toString());
                     progress(call.reply(), stream, group);
                 });
             }
@@ -140,27 +140,17 @@ final class GroupCommands {
                 call.reply().array(group.consumers().size());
                 for (Consumer consumer : group.consumers().values()) {
                     call.reply().map(4);
-                    field(call.reply(), "name", consumer.name());
-                    field(call.reply(), "pending", consumer.pending().size());
-                    field(call.reply(), "idle", call.cache().now() - consumer.seen());
-                    field(
-                            call.reply(),
-                            "inactive",
-                            consumer.active() < 0 ? -1 : call.cache().now() - consumer.active());
+                    call.reply().field("name", consumer.name());
+                    call.reply().field("pending", consumer.pending().size());
+                    call.reply().field("idle", call.cache().now() - consumer.seen());
+                    call.reply()
+                            .field(
+                                    "inactive",
+                                    consumer.active() < 0 ? -1 : call.cache().now() - consumer.active());
                 }
             }
             default -> throw CommandError.unknownSubcommand(call);
         }
-    }
-
-    private static void field(Reply reply, String name, String value) {
-        reply.bulk(name);
-        reply.bulk(value);
-    }
-
-    private static void field(Reply reply, String name, long value) {
-        reply.bulk(name);
-        reply.number(value);
     }
 
     private static void progress(Reply reply, Stream stream, StreamGroup group) {
@@ -184,14 +174,13 @@ final class GroupCommands {
         Reply reply = call.reply();
         boolean full = call.count() > 3 && call.option(3).equals("full");
         reply.map(full ? 9 : 10);
-        field(reply, "length", stream.size());
-        field(reply, "radix-tree-keys", 1);
-        field(reply, "radix-tree-nodes", 2);
-        field(reply, "last-generated-id", stream.last().toString());
-        field(reply, "max-deleted-entry-id", stream.maxDeleted().toString());
-        field(reply, "entries-added", stream.added());
-        field(
-                reply,
+        reply.field("length", stream.size());
+        reply.field("radix-tree-keys", 1);
+        reply.field("radix-tree-nodes", 2);
+        reply.field("last-generated-id", stream.last().toString());
+        reply.field("max-deleted-entry-id", stream.maxDeleted().toString());
+        reply.field("entries-added", stream.added());
+        reply.field(
                 "recorded-first-entry-id",
                 (stream.isEmpty() ? StreamId.MIN : stream.entries().firstKey()).toString());
         if (full) {
@@ -203,7 +192,7 @@ final class GroupCommands {
             reply.array(stream.groups().size());
             stream.groups().forEach((name, group) -> full(call, stream, name, group, most));
         } else {
-            field(reply, "groups", stream.groups().size());
+            reply.field("groups", stream.groups().size());
             end(reply, "first-entry", stream.entries().firstEntry());
             end(reply, "last-entry", stream.entries().lastEntry());
         }
@@ -221,20 +210,20 @@ final class GroupCommands {
     private static void full(Call call, Stream stream, String name, StreamGroup group, long most) {
         Reply reply = call.reply();
         reply.map(7);
-        field(reply, "name", name);
-        field(reply, "last-delivered-id", group.last().toString());
+        reply.field("name", name);
+        reply.field("last-delivered-id", group.last().toString());
         progress(reply, stream, group);
-        field(reply, "pel-count", group.pending().size());
+        reply.field("pel-count", group.pending().size());
         reply.bulk("pending");
         deliveries(reply, group.pending(), most, true);
         reply.bulk("consumers");
         reply.array(group.consumers().size());
         for (Consumer consumer : group.consumers().values()) {
             reply.map(5);
-            field(reply, "name", consumer.name());
-            field(reply, "seen-time", consumer.seen());
-            field(reply, "active-time", consumer.active());
-            field(reply, "pel-count", consumer.pending().size());
+            reply.field("name", consumer.name());
+            reply.field("seen-time", consumer.seen());
+            reply.field("active-time", consumer.active());
+            reply.field("pel-count", consumer.pending().size());
             reply.bulk("pending");
             deliveries(reply, consumer.pending(), most, false);
         }

@@ -109,7 +109,7 @@ final class HashCommands {
 
     private static int setAll(Call call) {
         if (call.count() % 2 != 0) {
-            throw new CommandError("ERR wrong number of arguments for '" + call.option(0) + "' command");
+            throw CommandError.arity(call.option(0));
         }
         ByteHash hash = hashOrNew(call);
         int added = 0;

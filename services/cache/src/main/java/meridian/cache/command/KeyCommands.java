@@ -206,8 +206,7 @@ final class KeyCommands {
         }
     }
 
-    private static Database database(Call call, int place) {
-        long number = call.number(place);
+    static Database database(Call call, long number) {
         if (number < 0 || number >= Cache.DATABASES) {
             throw new CommandError("ERR DB index is out of range");
         }
@@ -219,7 +218,7 @@ final class KeyCommands {
         boolean replace = false;
         for (int i = 3; i < call.count(); i++) {
             switch (call.option(i)) {
-                case "db" -> target = database(call, ++i);
+                case "db" -> target = database(call, call.number(++i));
                 case "replace" -> replace = true;
                 default -> throw CommandError.syntax();
             }
@@ -242,7 +241,7 @@ final class KeyCommands {
 
     private static void move(Call call) {
         byte[] key = call.word(1);
-        Database target = database(call, 2);
+        Database target = database(call, call.number(2));
         if (target == call.db()) {
             throw new CommandError("ERR source and destination objects are the same");
         }
@@ -307,7 +306,7 @@ final class KeyCommands {
             throw CommandError.unknownSubcommand(call);
         }
         if (call.count() != 3) {
-            throw new CommandError("ERR wrong number of arguments for 'object|" + what + "' command");
+            throw CommandError.arity("object|" + what);
         }
         byte[] key = call.word(2);
         long address = call.db().peek(key);

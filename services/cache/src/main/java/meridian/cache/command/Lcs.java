@@ -92,8 +92,7 @@ final class Lcs {
                 reply.number(part.length);
             }
         }
-        reply.bulk("len");
-        reply.number(text.length);
+        reply.field("len", text.length);
     }
 
     private static void write(Reply reply, int begin, int length) {

@@ -140,7 +140,7 @@ final class ListCommands {
     private static void pop(Call call, boolean head) {
         long count = -1;
         if (call.count() > 3) {
-            throw new CommandError("ERR wrong number of arguments for '" + call.option(0) + "' command");
+            throw CommandError.arity(call.option(0));
         }
         if (call.count() == 3) {
             count = call.number(2, "ERR value is out of range, must be positive");

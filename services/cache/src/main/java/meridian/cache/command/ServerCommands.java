@@ -146,11 +146,7 @@ final class ServerCommands {
     private ServerCommands() {}
 
     private static Database database(Call call, int place) {
-        long number = call.number(place, "ERR invalid first DB index");
-        if (number < 0 || number >= Cache.DATABASES) {
-            throw new CommandError("ERR DB index is out of range");
-        }
-        return call.cache().database((int) number);
+        return KeyCommands.database(call, call.number(place, "ERR invalid first DB index"));
     }
 
     private static void waitAof(Call call) {
@@ -291,12 +287,9 @@ final class ServerCommands {
                 for (Command each : wanted) {
                     reply.bulk(each.name());
                     reply.map(3);
-                    reply.bulk("summary");
-                    reply.bulk(each.summary());
-                    reply.bulk("since");
-                    reply.bulk(VERSION);
-                    reply.bulk("group");
-                    reply.bulk(each.group().word());
+                    reply.field("summary", each.summary());
+                    reply.field("since", VERSION);
+                    reply.field("group", each.group().word());
                 }
             }
             case "getkeys" -> {

@@ -213,7 +213,7 @@ final class StreamCommands {
         }
         List<byte[]> fields = call.from(next + 1);
         if (fields.isEmpty() || fields.size() % 2 != 0) {
-            throw new CommandError("ERR wrong number of arguments for 'xadd' command");
+            throw CommandError.arity("xadd");
         }
         Stream found = stream(call, key);
         if (found == null && !create) {

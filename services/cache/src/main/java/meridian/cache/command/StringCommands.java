@@ -198,7 +198,7 @@ final class StringCommands {
 
     private static void requirePairs(Call call) {
         if (call.count() % 2 == 0) {
-            throw new CommandError("ERR wrong number of arguments for '" + call.option(0) + "' command");
+            throw CommandError.arity(call.option(0));
         }
     }
 

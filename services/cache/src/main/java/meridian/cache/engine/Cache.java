@@ -265,7 +265,7 @@ public final class Cache {
     }
 
     public boolean isUnauthenticated(Client client) {
-        return rules.isUnauthenticated(client.caller(), client.outlet().isLocal());
+        return rules.isUnauthenticated(client.caller(), client.outlet().origin().isLocal());
     }
 
     /** Whether the client is blocked, so that its next command must wait. */

@@ -71,14 +71,7 @@ public final class Client {
         /** After pending output. */
         void close();
 
-        String address();
-
-        boolean isLocal();
-
-        /** The node that the client is connected to; empty for this one. */
-        default String node() {
-            return "";
-        }
+        ClientOrigin origin();
     }
 
     /**
@@ -353,7 +346,7 @@ public final class Client {
 
     /** Its line in CLIENT LIST. */
     public String describe(long now) {
-        return "id=" + id + " addr=" + outlet.address() + " laddr=" + " fd=" + id + " name=" + name + " age="
+        return "id=" + id + " addr=" + outlet.origin().address() + " laddr=" + " fd=" + id + " name=" + name + " age="
                 + (now - since) / 1000 + " idle=" + (now - lastActive) / 1000 + " flags=" + flags() + " db="
                 + database.number() + " sub="
                 + topics(PubSub.Kind.CHANNEL).size() + " psub="

@@ -21,6 +21,10 @@ public final class CommandError extends RuntimeException {
         return new CommandError(SYNTAX);
     }
 
+    public static CommandError arity(String command) {
+        return new CommandError("ERR wrong number of arguments for '" + command + "' command");
+    }
+
     public static CommandError unknownSubcommand(Call call) {
         return new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try "
                 + call.text(0).toUpperCase(Locale.ROOT) + " HELP.");

@@ -34,12 +34,7 @@ public final class DiscardingOutlet implements Client.Outlet {
     }
 
     @Override
-    public String address() {
-        return "";
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
+    public ClientOrigin origin() {
+        return new ClientOrigin("", true, "");
     }
 }

@@ -53,7 +53,7 @@ final class Monitors {
                 now / 1000,
                 now % 1000,
                 call.db().number(),
-                inScript ? "lua" : call.client().outlet().address()));
+                inScript ? "lua" : call.client().outlet().origin().address()));
         for (byte[] arg : redact(call.args())) {
             line.append(" \"");
             for (int i = 0; i < arg.length && line.length() < LINE_LENGTH_MAX; i++) {

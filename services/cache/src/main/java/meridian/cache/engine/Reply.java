@@ -176,6 +176,17 @@ public final class Reply {
         bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
+    /** Writes one entry of a map. */
+    public void field(String name, String value) {
+        bulk(name);
+        bulk(value);
+    }
+
+    public void field(String name, long value) {
+        bulk(name);
+        number(value);
+    }
+
     public void bulkOrNull(byte @Nullable [] text) {
         if (text == null) {
             nothing();

@@ -29,7 +29,7 @@ public final class SlowLog {
                     unixMillis / 1000,
                     micros,
                     truncate(Monitors.redact(args)),
-                    client.outlet().address(),
+                    client.outlet().origin().address(),
                     client.name()));
             setLength(length);
         }

@@ -71,7 +71,7 @@ public final class RegionSync {
     public void poll(Map<String, NodeId> primaries) {
         RegionReplica own = replica;
         if (own == null) {
-            own = new RegionReplica(cache, states, regions, region, this::cacheCluster);
+            own = new RegionReplica(cache, states, regions, region, this::relay);
             replica = own;
             cache.listen(own);
         }
@@ -102,7 +102,7 @@ public final class RegionSync {
         return metrics;
     }
 
-    private void cacheCluster(Delta delta, String from) {
+    private void relay(Delta delta, String from) {
         peers.forEach((name, peer) -> {
             if (!name.equals(from)) {
                 peer.backlog.add(delta);

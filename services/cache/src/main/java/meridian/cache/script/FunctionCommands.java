@@ -216,9 +216,7 @@ final class FunctionCommands {
         reply.map(1);
         reply.bulk("LUA");
         reply.map(2);
-        reply.bulk("libraries_count");
-        reply.number(libraries.size());
-        reply.bulk("functions_count");
-        reply.number(byFunction.size());
+        reply.field("libraries_count", libraries.size());
+        reply.field("functions_count", byFunction.size());
     }
 }

@@ -16,6 +16,7 @@ import meridian.base.NodeId;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
+import meridian.cache.engine.ClientOrigin;
 import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Settings;
@@ -75,13 +76,8 @@ class ForwardingProxyTest {
         }
 
         @Override
-        public String address() {
-            return "127.0.0.1:1";
-        }
-
-        @Override
-        public boolean isLocal() {
-            return true;
+        public ClientOrigin origin() {
+            return new ClientOrigin("127.0.0.1:1", true, "");
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import meridian.cache.engine.ClientOrigin;
 
 /** A connection that discards its replies, and for which no time passes. */
 final class StoppedLine implements Session.Line {
@@ -31,13 +32,8 @@ final class StoppedLine implements Session.Line {
     public void close() {}
 
     @Override
-    public String address() {
-        return "127.0.0.1:1";
-    }
-
-    @Override
-    public boolean isLocal() {
-        return true;
+    public ClientOrigin origin() {
+        return new ClientOrigin("127.0.0.1:1", true, "");
     }
 
     @Override
