@@ -3,6 +3,8 @@ package meridian.component;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import meridian.server.Json;
 
 /**
  * A component's page in the console, and its row in the overview. The page's source is {@code src/main/web/page.tsx}.
@@ -18,7 +20,28 @@ public record ConsolePage(
         public static final Headline NONE = new Headline("", "");
     }
 
-    public static long sum(List<JsonNode> details, String field) {
-        return details.stream().mapToLong(each -> each.path(field).asLong()).sum();
+    /** Creates a page whose headline is computed from the record that the component passes to {@link ComponentStatus#withDetails}. */
+    public <D extends Record> ConsolePage(
+            String name,
+            String title,
+            List<String> visibleWith,
+            Class<D> details,
+            Function<List<D>, Headline> headline) {
+        this(
+                name,
+                title,
+                visibleWith,
+                nodes -> headline.apply(nodes.stream()
+                        .filter(each -> !each.isEmpty())
+                        .map(each -> Json.MAPPER.convertValue(each, details))
+                        .toList()));
+    }
+
+    public static <D> long sum(List<D> nodes, ToLongFunction<D> field) {
+        return nodes.stream().mapToLong(field).sum();
+    }
+
+    public static <D> long max(List<D> nodes, ToLongFunction<D> field) {
+        return nodes.stream().mapToLong(field).max().orElse(0);
     }
 }

@@ -12,6 +12,7 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.greeting.GreetingService.Details;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
@@ -60,8 +61,9 @@ public final class GreetingComponent implements Component<PortConfig> {
                 "greetings",
                 "Greetings",
                 resourceKinds(),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "served"), "greeting"), "served")));
+                        Formats.count(ConsolePage.sum(nodes, Details::served), "greeting"), "served")));
     }
 
     @Override

@@ -2,6 +2,7 @@ package meridian.autoscale;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
 import meridian.autoscale.command.TargetResource;
 import meridian.autoscale.process.Agent;
@@ -44,9 +45,10 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
                 "autoscale",
                 "Autoscaling",
                 List.of(Permissions.SCALE),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "targets"), "target"),
-                        Formats.count(ConsolePage.sum(nodes, "instances"), "instance") + " on the nodes")));
+                        Formats.count(ConsolePage.sum(nodes, Details::targets), "target"),
+                        Formats.count(ConsolePage.sum(nodes, Details::instances), "instance") + " on the nodes")));
     }
 
     @Override

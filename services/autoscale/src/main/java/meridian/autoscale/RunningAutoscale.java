@@ -28,7 +28,7 @@ final class RunningAutoscale implements RunningComponent {
     private final Controllers controllers;
     private final UserApi api;
 
-    private record Details(int targets, int instances) {}
+    record Details(int targets, int instances) {}
 
     RunningAutoscale(AutoscaleConfig config, NodeContext node) {
         this.resources = Resources.of(node, config);

@@ -82,7 +82,8 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public Optional<ConsolePage> page() {
-        return Optional.of(new ConsolePage("cache", "Cache", RequiredPermission.KINDS, CacheStatus::headline));
+        return Optional.of(
+                new ConsolePage("cache", "Cache", RequiredPermission.KINDS, CacheStatus.class, CacheStatus::headline));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package meridian.cache;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
@@ -88,16 +87,11 @@ record CacheStatus(
                 .sum();
     }
 
-    static ConsolePage.Headline headline(List<JsonNode> nodes) {
-        long hits = ConsolePage.sum(nodes, "hits");
-        long lookups = hits + ConsolePage.sum(nodes, "misses");
+    static ConsolePage.Headline headline(List<CacheStatus> nodes) {
+        long hits = ConsolePage.sum(nodes, CacheStatus::hits);
+        long lookups = hits + ConsolePage.sum(nodes, CacheStatus::misses);
         return new ConsolePage.Headline(
-                Formats.count(
-                        nodes.stream()
-                                .mapToLong(each -> each.path("keys").asLong())
-                                .max()
-                                .orElse(0),
-                        "key"),
+                Formats.count(ConsolePage.max(nodes, CacheStatus::keys), "key"),
                 lookups == 0 ? "" : "hit rate " + Formats.percent((double) hits / lookups));
     }
 }

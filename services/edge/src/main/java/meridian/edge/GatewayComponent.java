@@ -146,14 +146,10 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 "edge",
                 "Edge",
                 List.of("edge"),
+                Details.class,
                 all -> new ConsolePage.Headline(
-                        Formats.count(
-                                all.stream()
-                                        .mapToLong(each -> each.path("services").asLong())
-                                        .max()
-                                        .orElse(0),
-                                "service"),
-                        Formats.count(ConsolePage.sum(all, "requests"), "request") + " in flight")));
+                        Formats.count(ConsolePage.max(all, Details::services), "service"),
+                        Formats.count(ConsolePage.sum(all, Details::requests), "request") + " in flight")));
     }
 
     @Override

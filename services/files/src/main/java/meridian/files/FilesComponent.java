@@ -16,6 +16,7 @@ import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.UserApi;
 import meridian.component.application.ResourceType;
+import meridian.files.RunningFiles.Details;
 import meridian.files.command.BucketResource;
 import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
@@ -65,8 +66,9 @@ public final class FilesComponent implements Component<FilesConfig> {
                 "files",
                 "Files",
                 resourceKinds(),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.bytes(ConsolePage.sum(nodes, "bytes")), "in chunks, with replicas")));
+                        Formats.bytes(ConsolePage.sum(nodes, Details::bytes)), "in chunks, with replicas")));
     }
 
     @Override

@@ -73,7 +73,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     private final Thread opener = Tasks.service("files-open", this::openAtStart);
     /** @param bytes of this node's chunks, at the last repair pass */
-    private record Details(@Nullable String listen, long bytes) {}
+    record Details(@Nullable String listen, long bytes) {}
 
     RunningFiles(FilesConfig config, NodeContext node) {
         this.config = config;

@@ -16,6 +16,7 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.application.ResourceType;
+import meridian.flow.RunningFlow.Details;
 import meridian.flow.command.FlowCommands;
 import meridian.flow.command.PipelineResource;
 import meridian.server.PortConfig;
@@ -64,8 +65,9 @@ public final class FlowComponent implements Component<FlowConfig> {
                 "flow",
                 "Pipelines",
                 List.of(Permissions.FLOW),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "pipelines"), "pipeline"), "active")));
+                        Formats.count(ConsolePage.sum(nodes, Details::pipelines), "pipeline"), "active")));
     }
 
     @Override

@@ -59,7 +59,7 @@ final class RunningFlow implements RunningComponent {
     /** Those of them that wait for a command after a restore. */
     private volatile long restored;
 
-    private record Details(@Nullable String listen, long pipelines) {}
+    record Details(@Nullable String listen, long pipelines) {}
 
     RunningFlow(FlowConfig config, NodeContext node) {
         this.config = config;

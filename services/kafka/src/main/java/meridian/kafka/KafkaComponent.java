@@ -17,6 +17,7 @@ import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.application.ResourceType;
+import meridian.kafka.KafkaService.Details;
 import meridian.kafka.command.KafkaCommands;
 import meridian.kafka.command.TopicResource;
 import meridian.kafka.security.RoleAuthorizer;
@@ -81,9 +82,10 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
                 "kafka",
                 "Kafka",
                 RoleAuthorizer.KINDS,
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "leaders"), "partition"),
-                        Formats.bytes(ConsolePage.sum(nodes, "bytes")))));
+                        Formats.count(ConsolePage.sum(nodes, Details::leaders), "partition"),
+                        Formats.bytes(ConsolePage.sum(nodes, Details::bytes)))));
     }
 
     @Override

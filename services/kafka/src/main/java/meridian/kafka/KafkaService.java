@@ -281,8 +281,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return true;
     }
 
-    private record Details(
-            String listen, boolean tls, long leaders, long partitions, long underReplicated, long bytes) {}
+    record Details(String listen, boolean tls, long leaders, long partitions, long underReplicated, long bytes) {}
 
     @Override
     public Optional<ComponentStatus> status() {

@@ -18,6 +18,7 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.messaging.RunningMessaging.Details;
 import meridian.messaging.command.MessageCommands;
 import meridian.messaging.protocol.Rights;
 import meridian.messaging.route.MessagingConfig;
@@ -67,9 +68,10 @@ public final class MessagingComponent implements Component<MessagingConfig> {
                 "messaging",
                 "Messaging",
                 List.of(Rights.KIND),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "subscriptions"), "subscription"),
-                        Formats.count(ConsolePage.sum(nodes, "connections"), "connection"))));
+                        Formats.count(ConsolePage.sum(nodes, Details::subscriptions), "subscription"),
+                        Formats.count(ConsolePage.sum(nodes, Details::connections), "connection"))));
     }
 
     @Override

@@ -58,7 +58,7 @@ final class RunningMessaging implements RunningComponent {
     private volatile boolean closing;
     private volatile List<String> missing = List.of();
 
-    private record Details(String listen, int connections, int subscriptions) {}
+    record Details(String listen, int connections, int subscriptions) {}
 
     RunningMessaging(MessagingConfig config, NodeContext node) {
         this.node = node;

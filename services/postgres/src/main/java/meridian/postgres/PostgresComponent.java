@@ -17,6 +17,7 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.application.ResourceType;
+import meridian.postgres.RunningPostgres.Details;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.command.DatabaseResource;
 import meridian.postgres.command.LibpqVariables;
@@ -68,9 +69,10 @@ public final class PostgresComponent implements Component<PostgresConfig> {
                 "postgres",
                 "PostgreSQL",
                 List.of(Login.KIND),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "primaries"), "database"),
-                        Formats.count(ConsolePage.sum(nodes, "connections"), "connection"))));
+                        Formats.count(ConsolePage.sum(nodes, Details::primaries), "database"),
+                        Formats.count(ConsolePage.sum(nodes, Details::connections), "connection"))));
     }
 
     @Override

@@ -57,7 +57,7 @@ final class RunningPostgres implements RunningComponent {
     /** Empty until the first survey. */
     private volatile Optional<List<Health>> surveyed = Optional.empty();
 
-    private record Details(String listen, long primaries, int connections) {}
+    record Details(String listen, long primaries, int connections) {}
 
     RunningPostgres(PostgresConfig config, NodeContext node) {
         this.node = node;

@@ -12,6 +12,7 @@ import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.pipeline.Connections;
 import meridian.pipeline.ModelName;
+import meridian.query.RunningQuery.Details;
 import meridian.query.command.ModelCommands;
 import meridian.query.command.QueryCommands;
 import meridian.server.config.Fields;
@@ -51,8 +52,9 @@ public final class QueryComponent implements Component<QueryConfig> {
                         Sources.TOPIC,
                         Permission.KEYS,
                         Connections.KIND),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(ConsolePage.sum(nodes, "workers"), "worker"), "running")));
+                        Formats.count(ConsolePage.sum(nodes, Details::workers), "worker"), "running")));
     }
 
     @Override

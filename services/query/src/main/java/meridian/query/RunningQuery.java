@@ -20,7 +20,7 @@ final class RunningQuery implements RunningComponent {
     private final QueryJobs jobs;
     private final UserApi api;
 
-    private record Details(long workers) {}
+    record Details(long workers) {}
 
     RunningQuery(QueryConfig config, NodeContext node) {
         this.config = config;

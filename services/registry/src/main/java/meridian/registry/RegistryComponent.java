@@ -14,6 +14,7 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.registry.RunningRegistry.Details;
 import meridian.registry.catalog.Permissions;
 import meridian.registry.command.ServiceCommands;
 import meridian.registry.dns.DnsConfig;
@@ -63,11 +64,12 @@ public final class RegistryComponent implements Component<RegistryConfig> {
                 "registry",
                 "Registry",
                 List.of(Permissions.SERVICE),
+                Details.class,
                 nodes -> nodes.stream()
                         .findFirst()
                         .map(details -> new ConsolePage.Headline(
-                                Formats.count(details.path("instances").asLong(), "instance"),
-                                Formats.count(details.path("criticalChecks").asLong(), "critical check")))
+                                Formats.count(details.instances(), "instance"),
+                                Formats.count(details.criticalChecks(), "critical check")))
                         .orElse(ConsolePage.Headline.NONE)));
     }
 

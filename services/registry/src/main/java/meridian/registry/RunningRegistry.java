@@ -70,7 +70,7 @@ final class RunningRegistry implements RunningComponent {
     private volatile @Nullable CompletableFuture<?> ready;
     private boolean started;
 
-    private record Details(
+    record Details(
             @Nullable String listen,
             @JsonProperty("dns-listen") @Nullable String dnsListen,
             int instances,

@@ -1,6 +1,5 @@
 package meridian.time;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +25,7 @@ import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -120,7 +120,7 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
 
     @Override
     public Optional<ConsolePage> page() {
-        return Optional.of(new ConsolePage("time", "Time", List.of(), TimeOverview::headline));
+        return Optional.of(new ConsolePage("time", "Time", List.of(), TimeDetails.class, TimeOverview::headline));
     }
 
     @Override
@@ -151,20 +151,20 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         @Override
         public Optional<ComponentStatus> status() {
             TimeStatus now = time.status();
-            ObjectNode details = TimeJson.of(now);
+            TimeDetails details = TimeDetails.of(now);
             return Optional.of(new ComponentStatus(
                     ComponentStatus.State.READY,
                     TimeCommand.summary(details),
                     TimeOverview.problems(
                             node, details, ticker.since(startNanos).compareTo(START) < 0),
-                    details));
+                    Json.tree(details)));
         }
 
         @Override
         public Map<String, AdminHandler> pages() {
             return Map.of(
                     "GET /history",
-                    AdminHandler.of(() -> AdminResponse.json(AdminResponse.OK, TimeJson.of(time.history()))));
+                    AdminHandler.of(() -> AdminResponse.json(AdminResponse.OK, TimeDetails.of(time.history()))));
         }
 
         @Override

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 class TimeOverviewTest {
     private static List<String> titles(String clock, boolean starting) throws IOException {
-        return TimeOverview.problems(new NodeId("n1"), Json.read(clock), starting).stream()
+        return TimeOverview.problems(new NodeId("n1"), Json.MAPPER.readValue(clock, TimeDetails.class), starting)
+                .stream()
                 .map(Problem::title)
                 .toList();
     }

@@ -60,7 +60,7 @@ final class RunningZooKeeper implements RunningComponent {
     private volatile Map<NodeId, ServerApi.Report> survey = Map.of();
     private volatile long servedNanos;
 
-    private record Details(String listen, int znodes, int connections) {}
+    record Details(String listen, int znodes, int connections) {}
 
     RunningZooKeeper(ZooKeeperConfig config, NodeContext node) {
         this.config = config;

@@ -20,6 +20,7 @@ import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
+import meridian.zookeeper.RunningZooKeeper.Details;
 import meridian.zookeeper.command.ZkCommands;
 
 /** Runs Apache ZooKeeper's server in a process beside the node, with the cluster's members and users. */
@@ -65,14 +66,10 @@ public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
                 "zookeeper",
                 "ZooKeeper",
                 List.of(ZkApi.KIND),
+                Details.class,
                 nodes -> new ConsolePage.Headline(
-                        Formats.count(
-                                nodes.stream()
-                                        .mapToLong(each -> each.path("znodes").asLong())
-                                        .max()
-                                        .orElse(0),
-                                "znode"),
-                        Formats.count(ConsolePage.sum(nodes, "connections"), "connection"))));
+                        Formats.count(ConsolePage.max(nodes, Details::znodes), "znode"),
+                        Formats.count(ConsolePage.sum(nodes, Details::connections), "connection"))));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package meridian.time.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -14,6 +14,8 @@ import meridian.command.LocalNodes;
 import meridian.command.OutputFormat;
 import meridian.command.Screen;
 import meridian.server.Json;
+import meridian.time.TimeDetails;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -54,19 +56,17 @@ public final class TimeCommand implements Callable<Integer> {
     public Integer call() {
         List<Seen> seen = new ArrayList<>();
         nodes.request("/status", RESPONSE_MAX)
-                .forEach((node, status) ->
-                        seen.add(new Seen(node, status.map(json -> json.at("/components/time/details")))));
+                .forEach((node, status) -> seen.add(new Seen(
+                        node,
+                        status.map(json -> json.at("/components/time/details"))
+                                .filter(details -> !details.isEmpty())
+                                .map(details -> Json.MAPPER.convertValue(details, TimeDetails.class)))));
         switch (output) {
-            case json -> screen.json(json(seen));
+            case json ->
+                screen.json(Map.of("nodes", seen.stream().map(Seen::json).toList()));
             case text -> seen.forEach(this::show);
         }
         return seen.stream().allMatch(Seen::isWell) ? ExitCode.OK : ExitCode.FAILED;
-    }
-
-    private static ObjectNode json(List<Seen> seen) {
-        ObjectNode root = Json.object();
-        root.putArray("nodes").addAll(seen.stream().map(Seen::json).toList());
-        return root;
     }
 
     private void show(Seen seen) {
@@ -75,55 +75,48 @@ public final class TimeCommand implements Callable<Integer> {
         if (!sources.isEmpty()) {
             screen.table(sources);
         }
-        seen.time().ifPresent(time -> time.path("peers").forEach(peer -> screen.print(other(peer))));
-        seen.time().map(time -> time.path("ptp")).filter(JsonNode::isObject).ifPresent(ptp -> screen.print(ptp(ptp)));
+        seen.time().ifPresent(time -> time.peers().forEach(peer -> screen.print(other(peer))));
+        seen.time().map(time -> time.ptp()).ifPresent(ptp -> screen.print(ptp(ptp)));
         seen.time()
-                .map(time -> time.path("served"))
-                .filter(JsonNode::isObject)
+                .map(time -> time.served())
                 .ifPresent(served -> screen.print("  serving NTP on "
-                        + served.path("listen").asText() + ": "
-                        + served.path("answered").asLong() + " responses, "
-                        + served.path("refused").asLong() + " rate-limited, "
-                        + served.path("dropped").asLong() + " dropped"));
+                        + served.listen() + ": "
+                        + served.answered() + " responses, "
+                        + served.refused() + " rate-limited, "
+                        + served.dropped() + " dropped"));
     }
 
-    public static String summary(JsonNode time) {
-        if (time.path("sources").isEmpty() && time.path("peers").isEmpty()) {
+    public static String summary(TimeDetails time) {
+        if (time.sources().isEmpty() && time.peers().isEmpty()) {
             return "has no time servers, and uses the machine's clock";
         }
-        String bound = time.path("boundSeconds").isNumber()
-                ? ", within "
-                        + Durations.of(
-                                Durations.ofSeconds(time.path("boundSeconds").asDouble()))
-                : "";
-        return time.path("state").asText() + bound + ": " + time.path("reason").asText();
+        String bound =
+                time.boundSeconds() != null ? ", within " + Durations.of(Durations.ofSeconds(time.boundSeconds())) : "";
+        return time.state() + bound + ": " + time.reason();
     }
 
     /** A node's view of another node's clock. */
-    static String other(JsonNode peer) {
-        String node = "  clock of " + peer.path("node").asText() + ": ";
-        return peer.path("offsetSeconds").isNumber()
-                ? node + amount(peer, "offsetSeconds", Durations::signed) + " ± "
-                        + amount(peer, "boundSeconds", Durations::of)
-                        + (peer.path("agrees").asBoolean() ? "" : "; disagrees with the majority of nodes")
+    static String other(TimeDetails.Peer peer) {
+        String node = "  clock of " + peer.node() + ": ";
+        return peer.offsetSeconds() != null
+                ? node + amount(peer.offsetSeconds(), Durations::signed) + " ± "
+                        + amount(peer.boundSeconds(), Durations::of)
+                        + (peer.agrees() ? "" : "; disagrees with the majority of nodes")
                 : node + "unreachable";
     }
 
     /** A node's PTP status. */
-    static String ptp(JsonNode ptp) {
-        String port = "  ptp on " + ptp.path("interface").asText() + ": "
-                + ptp.path("state").asText();
-        return ptp.path("master").isTextual()
-                ? port + " from " + ptp.path("master").asText() + ", grandmaster "
-                        + ptp.path("grandmaster").asText() + ", steps: "
-                        + ptp.path("steps").asInt()
+    static String ptp(TimeDetails.Ptp ptp) {
+        String port = "  ptp on " + ptp.card() + ": " + ptp.state();
+        return ptp.master() != null
+                ? port + " from " + ptp.master() + ", grandmaster " + ptp.grandmaster() + ", steps: " + ptp.steps()
                 : port;
     }
 
     /** As chronyc shows its sources. */
-    static List<List<String>> rows(JsonNode time) {
+    static List<List<String>> rows(TimeDetails time) {
         List<List<String>> rows = new ArrayList<>();
-        for (JsonNode source : time.path("sources")) {
+        for (TimeDetails.Source source : time.sources()) {
             if (rows.isEmpty()) {
                 rows.add(List.of(
                         "", "SERVER", "STRATUM", "POLL", "REACH", "LAST", "OFFSET", "DELAY", "JITTER", "BOUND",
@@ -134,20 +127,20 @@ public final class TimeCommand implements Callable<Integer> {
         return rows;
     }
 
-    private static List<String> row(JsonNode source) {
+    private static List<String> row(TimeDetails.Source source) {
         return List.of(
-                sign(source.path("mark").asText()),
-                source.path("server").asText(),
-                source.path("stratum").asText(),
-                amount(source, "pollSeconds", Durations::of),
-                Integer.toOctalString(source.path("reach").asInt()),
-                amount(source, "sinceAnswerSeconds", Durations::of),
-                amount(source, "offsetSeconds", Durations::signed),
-                amount(source, "delaySeconds", Durations::of),
-                amount(source, "jitterSeconds", Durations::of),
-                amount(source, "boundSeconds", Durations::of),
-                source.path("kernelStamps").asBoolean() ? "kernel" : "own",
-                source.path("trouble").asText());
+                sign(source.mark()),
+                source.server(),
+                Integer.toString(source.stratum()),
+                amount(source.pollSeconds(), Durations::of),
+                Integer.toOctalString(source.reach()),
+                amount(source.sinceAnswerSeconds(), Durations::of),
+                amount(source.offsetSeconds(), Durations::signed),
+                amount(source.delaySeconds(), Durations::of),
+                amount(source.jitterSeconds(), Durations::of),
+                amount(source.boundSeconds(), Durations::of),
+                source.kernelStamps() ? "kernel" : "own",
+                source.trouble());
     }
 
     private static String sign(String mark) {
@@ -159,22 +152,20 @@ public final class TimeCommand implements Callable<Integer> {
         };
     }
 
-    private static String amount(JsonNode source, String field, Function<Duration, String> text) {
-        JsonNode seconds = source.path(field);
-        return seconds.isNumber() ? text.apply(Durations.ofSeconds(seconds.asDouble())) : "-";
+    private static String amount(@Nullable Double seconds, Function<Duration, String> text) {
+        return seconds != null ? text.apply(Durations.ofSeconds(seconds)) : "-";
     }
 
     /** A node, and its time status if it reports one. */
-    private record Seen(String node, Optional<JsonNode> time) {
+    private record Seen(String node, Optional<TimeDetails> time) {
         boolean isWell() {
-            return time.filter(known -> known.path("sources").isEmpty()
-                            || known.path("boundSeconds").isNumber())
+            return time.filter(known -> known.sources().isEmpty() || known.boundSeconds() != null)
                     .isPresent();
         }
 
         ObjectNode json() {
             ObjectNode json = Json.object().put("id", node);
-            json.set("time", time.orElse(null));
+            json.set("time", time.map(Json::tree).orElse(null));
             return json;
         }
     }

@@ -2,9 +2,9 @@ package meridian.time.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import meridian.server.Json;
+import meridian.time.TimeDetails;
 import org.junit.jupiter.api.Test;
 
 class TimeCommandTest {
@@ -26,7 +26,7 @@ class TimeCommandTest {
                 .isEqualTo("synchronised, within 123 µs: 1 of 2 responding servers agree");
         assertThat(TimeCommand.summary(json(KNOWN.replace("0.000123", "null").replace("synchronised", "holdover"))))
                 .isEqualTo("holdover: 1 of 2 responding servers agree");
-        assertThat(TimeCommand.summary(json("{\"sources\": []}")))
+        assertThat(TimeCommand.summary(json("{\"sources\": [], \"peers\": []}")))
                 .isEqualTo("has no time servers, and uses the machine's clock");
     }
 
@@ -50,37 +50,37 @@ class TimeCommandTest {
                         "");
         assertThat(rows.get(2))
                 .containsExactly("x", "10.0.0.2:123", "0", "64.0 s", "1", "-", "-", "-", "-", "-", "own", "no answer");
-        assertThat(TimeCommand.rows(json("{\"sources\": []}"))).isEmpty();
+        assertThat(TimeCommand.rows(json("{\"sources\": [], \"peers\": []}"))).isEmpty();
     }
 
     @Test
     void without_servers_the_other_nodes_clocks_are_shown() throws Exception {
-        JsonNode time = json("""
+        TimeDetails time = json("""
                 {"state": "common", "reason": "2 of 3 nodes agree", "sources": [], "peers": [
                   {"node": "n2", "offsetSeconds": 0.0012, "boundSeconds": 0.0003, "agrees": true},
                   {"node": "n3", "offsetSeconds": 3600.0, "boundSeconds": 0.0003, "agrees": false},
                   {"node": "n4", "offsetSeconds": null, "boundSeconds": null, "agrees": true}]}
                 """);
         assertThat(TimeCommand.summary(time)).isEqualTo("common: 2 of 3 nodes agree");
-        assertThat(TimeCommand.other(time.at("/peers/0"))).isEqualTo("  clock of n2: +1.20 ms ± 300 µs");
-        assertThat(TimeCommand.other(time.at("/peers/1")))
+        assertThat(TimeCommand.other(time.peers().get(0))).isEqualTo("  clock of n2: +1.20 ms ± 300 µs");
+        assertThat(TimeCommand.other(time.peers().get(1)))
                 .isEqualTo("  clock of n3: +3600 s ± 300 µs; disagrees with the majority of nodes");
-        assertThat(TimeCommand.other(time.at("/peers/2"))).isEqualTo("  clock of n4: unreachable");
+        assertThat(TimeCommand.other(time.peers().get(2))).isEqualTo("  clock of n4: unreachable");
     }
 
     @Test
     void the_ptp_status_has_a_line() throws Exception {
-        JsonNode follows = json("""
+        TimeDetails.Ptp follows = Json.MAPPER.readValue("""
                 {"interface": "eth0", "state": "receiving", "master": "a-1", "grandmaster": "b", "steps": 2}
-                """);
+                """, TimeDetails.Ptp.class);
         assertThat(TimeCommand.ptp(follows)).isEqualTo("  ptp on eth0: receiving from a-1, grandmaster b, steps: 2");
-        JsonNode tells = json("""
+        TimeDetails.Ptp tells = Json.MAPPER.readValue("""
                 {"interface": "eth0", "state": "transmitting", "master": null, "grandmaster": null, "steps": 0}
-                """);
+                """, TimeDetails.Ptp.class);
         assertThat(TimeCommand.ptp(tells)).isEqualTo("  ptp on eth0: transmitting");
     }
 
-    private static JsonNode json(String text) throws Exception {
-        return Json.read(text);
+    private static TimeDetails json(String text) throws Exception {
+        return Json.MAPPER.readValue(text, TimeDetails.class);
     }
 }

@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.server.Json;
 import org.junit.jupiter.api.Test;
 
-class TimeJsonTest {
+class TimeDetailsTest {
     private static final long NOON = 1_767_268_800_000_000_000L;
 
     @Test
@@ -28,7 +29,7 @@ class TimeJsonTest {
                 Optional.of(Duration.ofMillis(4)),
                 true,
                 "");
-        JsonNode json = TimeJson.of(new TimeStatus(
+        JsonNode json = Json.tree(TimeDetails.of(new TimeStatus(
                 new Now(Now.State.SYNCHRONISED, NOON, NOON - 1_000_000, NOON + 500_000),
                 "all is well",
                 true,
@@ -43,7 +44,7 @@ class TimeJsonTest {
                         new TimeStatus.PeerStatus(new NodeId("n3"), Optional.empty(), Optional.empty(), true)),
                 Optional.of(
                         new TimeStatus.PtpStatus("eth0", "receiving", "a-1", Optional.of("b-1"), Optional.of("c"), 1)),
-                Optional.of(new TimeStatus.ServerCounts(new Address("127.0.0.1", 123), 5, 6, 7))));
+                Optional.of(new TimeStatus.ServerCounts(new Address("127.0.0.1", 123), 5, 6, 7)))));
         assertThat(json.get("state").asText()).isEqualTo("synchronised");
         assertThat(json.get("time").asText()).isEqualTo("2026-01-01T12:00:00Z");
         assertThat(json.get("boundSeconds").asDouble()).isEqualTo(1e-3);
@@ -63,7 +64,7 @@ class TimeJsonTest {
 
     @Test
     void unknown_values_are_null() {
-        JsonNode json = TimeJson.of(new TimeStatus(
+        JsonNode json = Json.tree(TimeDetails.of(new TimeStatus(
                 new Now(Now.State.FREE_RUNNING, NOON, Long.MIN_VALUE, Long.MAX_VALUE),
                 "no server has provided the time yet",
                 false,
@@ -71,7 +72,7 @@ class TimeJsonTest {
                 List.of(),
                 List.of(),
                 Optional.empty(),
-                Optional.empty()));
+                Optional.empty())));
         assertThat(json.get("state").asText()).isEqualTo("free-running");
         assertThat(json.get("boundSeconds").isNull()).isTrue();
         assertThat(json.get("served").isNull()).isTrue();
