@@ -28,6 +28,13 @@ public final class PipeRpc {
         this.out = out;
     }
 
+    /** Connects to a child process. A child calls its parent only after it has been called, so handlers can be registered until then. */
+    public static PipeRpc to(Process child) {
+        PipeRpc rpc = new PipeRpc(child.getOutputStream());
+        Tasks.run(() -> rpc.serve(child.getInputStream()), Tasks.onPlatformThread("pipe-" + child.pid()));
+        return rpc;
+    }
+
     /** A method whose request or response is {@code Boolean} ignores that value. */
     public record Method<Q, R>(String name, Class<Q> request, Class<R> response) {}
 

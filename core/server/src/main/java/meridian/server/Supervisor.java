@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +32,9 @@ public final class Supervisor implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
     private static final long LAST_LINES_MILLIS = 200;
 
+    /** A JVM with {@code -XX:+ExitOnOutOfMemoryError} exits with this code. */
+    private static final int HEAP_EXHAUSTED_CODE = 3;
+
     // In polls, not in time: a node that was suspended itself must not blame its child.
     private static final int UNRESPONSIVE_POLLS = 7;
     private static final int KILL_POLLS = 60;
@@ -46,7 +51,7 @@ public final class Supervisor implements AutoCloseable {
     private final Environment ports;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Status status = new Status(State.STARTING, "");
+    private volatile Status status = new Status(State.STARTING);
     private volatile String lastLogLine = "";
     private volatile boolean restarting;
     private int failures;
@@ -80,7 +85,7 @@ public final class Supervisor implements AutoCloseable {
         }
 
         /** Called after the process has exited or was killed. Returns whether it is started again. */
-        default boolean failed(String error) {
+        default boolean failed(Exit exit) {
             return true;
         }
     }
@@ -92,7 +97,7 @@ public final class Supervisor implements AutoCloseable {
 
         /** Lets the process shut down, if it still runs. It is killed afterwards. */
         @Override
-        void close();
+        default void close() {}
     }
 
     public enum State {
@@ -102,8 +107,40 @@ public final class Supervisor implements AutoCloseable {
         FAILED
     }
 
-    /** @param error empty unless it has failed */
-    public record Status(State state, String error) {}
+    /** @param exit why the last process has ended, while the state is {@code FAILED} for that reason */
+    public record Status(State state, Optional<Exit> exit) {
+        Status(State state) {
+            this(state, Optional.empty());
+        }
+
+        /** Returns an empty string unless the process has failed. */
+        public String error() {
+            return exit.map(Exit::describe).orElse(state == State.FAILED ? "its process does not respond" : "");
+        }
+    }
+
+    /**
+     * Why a process has ended.
+     *
+     * @param lastLogLine empty if it logged nothing, or if the supervisor ended it
+     */
+    public record Exit(Reason reason, String message, String lastLogLine) {
+        public enum Reason {
+            /** It has exited with the code of a JVM whose heap is exhausted. */
+            HEAP_EXHAUSTED,
+            /** It exceeded {@link Settings#memoryBytesMax}, and was killed. */
+            MEMORY_LIMIT,
+            /** It has exited with another code. */
+            EXITED,
+            UNRESPONSIVE,
+            /** It could not be started, or its {@link Program} has ended it. */
+            ABORTED
+        }
+
+        public String describe() {
+            return lastLogLine.isEmpty() ? message : message + " (last logged: " + lastLogLine + ")";
+        }
+    }
 
     private Supervisor(Settings settings, Program program, Environment ports) {
         this.settings = settings;
@@ -139,16 +176,17 @@ public final class Supervisor implements AutoCloseable {
         try {
             Duration delay;
             do {
-                String error = runOnce();
+                Exit exit = runOnce();
                 while (restarting) {
                     restarting = false;
-                    error = runOnce();
+                    exit = runOnce();
                 }
                 if (closed.getCount() == 0) {
                     return;
                 }
-                status = new Status(State.FAILED, error);
-                if (!program.failed(error)) {
+                status = new Status(State.FAILED, Optional.of(exit));
+                String error = exit.describe();
+                if (!program.failed(exit)) {
                     LOG.warn("Process {} failed: {}", settings.name, error);
                     return;
                 }
@@ -160,12 +198,18 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Returns why the process exited. */
-    private String runOnce() throws InterruptedException {
+    private Exit runOnce() throws InterruptedException {
         try {
             Process process = launch(program.command());
             try (Instance instance = program.awaitReady(process)) {
                 return monitor(process, instance);
+            } catch (ExecutionException e) {
+                Exit.Reason reason =
+                        process.waitFor(Duration.ofMillis(LAST_LINES_MILLIS)) ? reasonOf(process) : Exit.Reason.ABORTED;
+                return withLastLogLine(
+                        reason,
+                        String.valueOf(
+                                Objects.requireNonNullElse(e.getCause(), e).getMessage()));
             } finally {
                 // Unlike the process, its handle leaves the streams open.
                 process.toHandle().destroyForcibly();
@@ -173,10 +217,7 @@ public final class Supervisor implements AutoCloseable {
                 awaitExit(process.destroyForcibly(), Duration.ofNanos(Long.MAX_VALUE));
             }
         } catch (IOException | RuntimeException e) {
-            return String.valueOf(e.getMessage());
-        } catch (ExecutionException e) {
-            return withLastLogLine(String.valueOf(
-                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage()));
+            return new Exit(Exit.Reason.ABORTED, String.valueOf(e.getMessage()), "");
         }
     }
 
@@ -257,32 +298,37 @@ public final class Supervisor implements AutoCloseable {
                 .join();
     }
 
-    private String monitor(Process process, Instance instance) throws InterruptedException {
-        status = new Status(State.READY, "");
+    private Exit monitor(Process process, Instance instance) throws InterruptedException {
+        status = new Status(State.READY);
         int silent = 0;
         for (long polls = 1; !process.waitFor(settings.pollInterval); polls++) {
             if (restarting) {
-                status = new Status(State.STARTING, "");
-                return "it was restarted";
+                status = new Status(State.STARTING);
+                return new Exit(Exit.Reason.ABORTED, "it was restarted", "");
             }
             silent = instance.poll() ? 0 : silent + 1;
-            status = silent < UNRESPONSIVE_POLLS
-                    ? new Status(State.READY, "")
-                    : new Status(State.FAILED, "its process does not respond");
+            status = new Status(silent < UNRESPONSIVE_POLLS ? State.READY : State.FAILED);
             failures = polls > STABLE_POLLS && silent == 0 ? 0 : failures;
             if (silent == KILL_POLLS) {
-                return "its process did not respond and was killed";
+                return new Exit(Exit.Reason.UNRESPONSIVE, "its process did not respond and was killed", "");
             }
             if (residentBytes(process) > settings.memoryBytesMax) {
-                return "its process exceeded " + (settings.memoryBytesMax >> 20) + " MiB of memory and was killed";
+                return new Exit(
+                        Exit.Reason.MEMORY_LIMIT,
+                        "its process exceeded " + (settings.memoryBytesMax >> 20) + " MiB of memory and was killed",
+                        "");
             }
         }
-        return withLastLogLine("its process exited with code " + process.exitValue());
+        return withLastLogLine(reasonOf(process), "its process exited with code " + process.exitValue());
     }
 
-    private String withLastLogLine(String error) {
+    private static Exit.Reason reasonOf(Process exited) {
+        return exited.exitValue() == HEAP_EXHAUSTED_CODE ? Exit.Reason.HEAP_EXHAUSTED : Exit.Reason.EXITED;
+    }
+
+    private Exit withLastLogLine(Exit.Reason reason, String message) {
         awaitLastLines();
-        return lastLogLine.isEmpty() ? error : error + " (last logged: " + lastLogLine + ")";
+        return new Exit(reason, message, lastLogLine);
     }
 
     /** Zero if the kernel does not report it. */

@@ -126,7 +126,8 @@ final class Execution implements Supervisor.Program {
             this.process = process;
             this.own = own;
             this.connections = request.environment().connections();
-            this.rpc = Workers.connect(process, own::serve);
+            this.rpc = PipeRpc.to(process);
+            own.serve(rpc);
             this.outcome = rpc.call(WorkerApi.RUN, request);
             this.inspection = resources.node().jobs().every("inspect", INSPECT_INTERVAL, this::inspect);
         }
@@ -221,11 +222,12 @@ final class Execution implements Supervisor.Program {
     private record Condition(PipelineState state, String reason) {}
 
     private String processError() {
-        return supervisor
-                .join()
-                .status()
-                .error()
-                .replaceFirst("its process exited with code 3\\b", "it exceeded flow.worker-memory");
+        Supervisor.Status status = supervisor.join().status();
+        return status.exit()
+                .filter(exit -> exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED)
+                .map(exit -> new Supervisor.Exit(exit.reason(), "it exceeded flow.worker-memory", exit.lastLogLine())
+                        .describe())
+                .orElseGet(status::error);
     }
 
     private Condition condition() {

@@ -20,7 +20,6 @@ import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
-import meridian.server.Tasks;
 
 /** Starts worker processes from their package. */
 final class Workers {
@@ -102,13 +101,6 @@ final class Workers {
         return installation.command("class-path", "meridian.worker.WorkerMain", all);
     }
 
-    static PipeRpc connect(Process process, Consumer<PipeRpc> handlers) {
-        PipeRpc rpc = new PipeRpc(process.getOutputStream());
-        handlers.accept(rpc);
-        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("flow-pipe"));
-        return rpc;
-    }
-
     /** Starts a worker for one call, after {@link #prepare}. */
     <Q, R> R call(String name, PipeRpc.Method<Q, R> method, Q request, Consumer<PipeRpc> handlers)
             throws InterruptedException {
@@ -117,7 +109,9 @@ final class Workers {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
-                return connect(process, handlers).call(method, request).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+                PipeRpc rpc = PipeRpc.to(process);
+                handlers.accept(rpc);
+                return rpc.call(method, request).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
                 throw new Refusal(
                         process.waitFor(Duration.ofMillis(100))

@@ -29,6 +29,7 @@ import kafka.server.Server;
 import kafka.server.SharedServer;
 import kafka.server.StandardFaultHandlerFactory;
 import meridian.base.Machine;
+import meridian.component.FirstUse;
 import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.security.ClientGuard;
 import org.apache.kafka.common.network.ListenerName;

@@ -13,7 +13,6 @@ import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
-import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,13 +31,12 @@ final class BrokerProcess implements AutoCloseable {
     private volatile Broker.Load lastLoad = Broker.Load.UNKNOWN;
 
     BrokerProcess(Process process, NodeContext node, FeedRegistry feeds) {
-        this.broker = new PipeRpc(process.getOutputStream());
+        this.broker = PipeRpc.to(process);
 
         this.access = new AccessFeed(broker, node);
         broker.handle(BrokerApi.READ, query -> feeds.storeOf(query.space()).read(query));
         broker.perform(
                 BrokerApi.DELETE, deletion -> feeds.storeOf(deletion.space()).delete(deletion));
-        Tasks.run(() -> broker.serve(process.getInputStream()), Tasks.onPlatformThread("kafka-pipe"));
     }
 
     /** With the AOT cache of the node's build, if it has one. */

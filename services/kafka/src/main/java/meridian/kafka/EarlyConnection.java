@@ -1,74 +1,70 @@
 package meridian.kafka;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CountDownLatch;
+import meridian.component.FirstUse;
 import meridian.server.Listener;
-import meridian.server.RelayHandler;
+import meridian.server.PortConfig;
 import meridian.server.Tasks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** A connection that arrived before the broker was ready. It waits for the broker, and is then relayed to it. */
-final class EarlyConnection extends ChannelInboundHandlerAdapter {
-    private static final int REQUEST_BYTES_MAX = 1 << 10;
-    private static final long POLL_MILLIS = 20;
+/** A connection that arrived before the broker was ready. Its first requests may be answered without the broker. */
+final class EarlyConnection extends FirstUse.Waiting {
     /** The default request timeout of Kafka's clients. */
-    private static final long WAIT_MILLIS_MAX = 30_000;
+    static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
-    private final FirstUse ports;
-    private final Listener.Client client;
-    private final Channel channel;
-    private final boolean needsLogin;
-    private final ByteBuf received = Unpooled.buffer();
-    private boolean admitted;
-    private boolean busy;
+    private static final Logger LOG = LoggerFactory.getLogger(EarlyConnection.class);
+    private static final int REQUEST_BYTES_MAX = 1 << 10;
 
-    EarlyConnection(FirstUse ports, Listener.Client client, boolean needsLogin) {
-        this.ports = ports;
-        this.client = client;
-        this.channel = client.channel();
-        this.needsLogin = needsLogin;
+    private final Port port;
+
+    /** @param used is zero once the broker has been asked to start */
+    record Port(PortConfig config, boolean needsLogin, EarlyResponses responses, CountDownLatch used) {}
+
+    EarlyConnection(FirstUse ports, Listener.Client client, Port port) {
+        super(ports, client);
+        this.port = port;
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
-        ByteBuf data = (ByteBuf) message;
-        received.writeBytes(data);
-        data.release();
-        admitted = admitted || ports.admits((InetSocketAddress) channel.remoteAddress(), received.getByte(0));
-        if (!admitted) {
-            channel.close();
-        } else if (!busy) {
-            client.slot().requested();
-            nextRequest();
+    protected boolean admits(InetAddress remote, byte firstByte) {
+        // A request starts with its length, and a client's first one is small.
+        if (firstByte != (port.config.tls().isPresent() ? FirstUse.TLS_HANDSHAKE : 0)) {
+            return false;
         }
+        boolean allowed = port.used.getCount() == 0 || port.config.isOpen() || remote.isLoopbackAddress();
+        if (!allowed) {
+            LOG.info(
+                    "Remote client {} cannot trigger the first start of Kafka: set kafka.startup to always, or connect from this machine",
+                    remote);
+        }
+        return allowed;
     }
 
-    private void nextRequest() {
+    @Override
+    protected void onData() {
         long length = received.readableBytes() < Integer.BYTES ? 0 : received.getUnsignedInt(0);
-        boolean readable = !ports.isEncrypted() && length <= REQUEST_BYTES_MAX;
-        busy = !readable || received.readableBytes() >= Integer.BYTES + length;
+        boolean readable = port.config.tls().isEmpty() && length <= REQUEST_BYTES_MAX;
+        boolean busy = !readable || received.readableBytes() >= Integer.BYTES + length;
         channel.config().setAutoRead(!busy);
         if (!busy) {
             return;
         }
-        if (!readable || ports.isHandedOver()) {
-            awaitBroker(0);
+        if (!readable || isHandedOver()) {
+            awaitProcess();
             return;
         }
         byte[] request = ByteBufUtil.getBytes(received, Integer.BYTES, (int) length);
-        Tasks.supply(() -> ports.responses().to(request, needsLogin))
+        Tasks.supply(() -> port.responses.to(request, port.needsLogin))
                 .exceptionally(_ -> Optional.empty())
                 .thenAcceptAsync(
-                        response ->
-                                response.ifPresentOrElse(each -> respond(request.length, each), () -> awaitBroker(0)),
+                        response -> response.ifPresentOrElse(each -> respond(request.length, each), this::awaitProcess),
                         channel.eventLoop());
     }
 
@@ -77,51 +73,8 @@ final class EarlyConnection extends ChannelInboundHandlerAdapter {
         channel.writeAndFlush(Unpooled.buffer().writeInt(response.remaining()).writeBytes(response))
                 .addListener(written -> {
                     if (written.isSuccess()) {
-                        nextRequest();
+                        onData();
                     }
                 });
-    }
-
-    private void awaitBroker(long waitedMillis) {
-        ports.startBroker();
-        if (!channel.isActive() || waitedMillis > WAIT_MILLIS_MAX) {
-            channel.close();
-        } else if (ports.isHandedOver()) {
-            relay();
-        } else {
-            channel.eventLoop()
-                    .schedule(() -> awaitBroker(waitedMillis + POLL_MILLIS), POLL_MILLIS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    /** The broker trusts loopback addresses, so the relay of a remote client must not come from one. */
-    private void relay() {
-        InetSocketAddress own = (InetSocketAddress) channel.localAddress();
-        if (own.getAddress().isLoopbackAddress()
-                && !((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress()) {
-            channel.close();
-            return;
-        }
-        ChannelFuture connecting = ports.relays()
-                .client(channel.eventLoop())
-                .handler(new RelayHandler(channel))
-                .connect(own, new InetSocketAddress(own.getAddress(), 0));
-        connecting.addListener(connected -> {
-            Channel broker = connecting.channel();
-            if (connected.isSuccess() && channel.isActive()) {
-                broker.writeAndFlush(received);
-                channel.pipeline().replace(this, "relay", new RelayHandler(broker));
-                channel.config().setAutoRead(true);
-            } else {
-                broker.close();
-                channel.close();
-            }
-        });
-    }
-
-    @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        Tasks.report(cause);
-        context.close();
     }
 }

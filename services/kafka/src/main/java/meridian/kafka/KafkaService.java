@@ -21,6 +21,7 @@ import meridian.cluster.SystemState;
 import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.FirstUse;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.Problem;
@@ -87,7 +88,12 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.state());
         this.links = node.links();
-        this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
+        this.firstUse = new FirstUse(node, EarlyConnection.WAIT_MAX, used::countDown);
+        Address first = config.port().listen();
+        for (Address address : List.of(first, new Address(first.host(), first.port() + 1))) {
+            var port = new EarlyConnection.Port(config.port(), !address.equals(first), earlyResponses, used);
+            firstUse.hold(address, client -> new EarlyConnection(firstUse, client, port));
+        }
         this.feeds = new FeedRegistry(node, used::countDown);
         this.topics = new LocalTopics(
                 config.port(),
@@ -258,7 +264,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         firstUse.share();
         updateLinks();
         started.start(launch);
-        firstUse.handOver();
+        firstUse.handOver(() -> {});
         LOG.info(
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),

@@ -15,7 +15,6 @@ import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
-import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,9 +107,8 @@ final class Worker implements Supervisor.Program, AutoCloseable {
 
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
-        PipeRpc rpc = new PipeRpc(process.getOutputStream());
+        PipeRpc rpc = PipeRpc.to(process);
         SourceAccess.serve(rpc, () -> Objects.requireNonNull(job, "The query has ended.").access);
-        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("query-pipe"));
         rpc.call(QueryWorkerApi.PROGRESS, true).get();
         ready.complete(rpc);
         return new Supervisor.Instance() {
@@ -125,22 +123,17 @@ final class Worker implements Supervisor.Program, AutoCloseable {
                 }
                 return true;
             }
-
-            @Override
-            public void close() {
-                // It has no state to save.
-            }
         };
     }
 
     /** The last log line may be from the query of another user. */
     @Override
-    public boolean failed(String error) {
+    public boolean failed(Supervisor.Exit exit) {
         crash.complete(
-                error.contains("of memory") || error.contains("OutOfMemoryError") || error.endsWith("code 3")
+                exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED
+                                || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT
                         ? "The query exceeded query.memory, which is " + Formats.bytes(memoryBytes) + "."
-                        : "The worker failed: " + (hasStarted() ? error.replaceFirst(" \\(last logged.*", "") : error)
-                                + ".");
+                        : "The worker failed: " + (hasStarted() ? exit.message() : exit.describe()) + ".");
         return false;
     }
 

@@ -19,6 +19,7 @@ import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.FirstUse;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
@@ -79,7 +80,7 @@ final class RunningZooKeeper implements RunningComponent {
         this.api = new ZkOperations(node, this, ensembles).register();
         // Later a client is better served by another node.
         this.firstUse = ensembles.current().isEmpty()
-                ? Optional.of(new FirstUse(node, config.port(), this::start))
+                ? Optional.of(EarlyConnection.holdPort(node, config.port(), this::start))
                 : Optional.empty();
         job.complete(node.jobs().every("server", IDLE_INTERVAL, this::run));
         this.unwatch = node.state().watch("", job.join()::trigger);

@@ -17,7 +17,6 @@ import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
-import meridian.server.Tasks;
 import meridian.zookeeper.process.ServerMain;
 
 /** Starts ZooKeeper's process, and is the node's only way to it. */
@@ -36,10 +35,6 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         public boolean poll() {
             return access.poll();
         }
-
-        /** ZooKeeper has no graceful shutdown. */
-        @Override
-        public void close() {}
     }
 
     ServerProcess(NodeContext node, long heapBytes, ServerApi.Launch launch) {
@@ -63,9 +58,8 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
 
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
-        PipeRpc rpc = new PipeRpc(process.getOutputStream());
+        PipeRpc rpc = PipeRpc.to(process);
         Child started = new Child(rpc, new AccessFeed(rpc, node));
-        Tasks.run(() -> rpc.serve(process.getInputStream()), Tasks.onPlatformThread("zookeeper-pipe"));
         child = Optional.of(started);
         started.access.start();
         rpc.call(ServerApi.START, launch).get();

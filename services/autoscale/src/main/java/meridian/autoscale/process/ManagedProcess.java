@@ -115,7 +115,8 @@ final class ManagedProcess implements Supervisor.Program {
     }
 
     @Override
-    public boolean failed(String cause) {
+    public boolean failed(Supervisor.Exit exit) {
+        String cause = exit.describe();
         error = cause;
         restarts.incrementAndGet();
         recentFailures.incrementAndGet();

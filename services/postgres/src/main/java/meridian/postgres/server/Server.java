@@ -112,8 +112,8 @@ public final class Server implements Supervisor.Program {
 
     /** Not restarted here: it might have been promoted. */
     @Override
-    public boolean failed(String error) {
-        exit.complete(fatal.isEmpty() ? error : fatal);
+    public boolean failed(Supervisor.Exit cause) {
+        exit.complete(fatal.isEmpty() ? cause.describe() : fatal);
         process.cancel(false);
         return false;
     }
