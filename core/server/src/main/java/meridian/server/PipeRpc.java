@@ -8,12 +8,15 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.InvalidConfigException.Problem;
 
 /** Remote procedure calls between two processes over pipes, with one line of JSON per request and response. */
 public final class PipeRpc {
@@ -104,7 +107,10 @@ public final class PipeRpc {
     }
 
     private static void complete(CompletableFuture<JsonNode> call, JsonNode response) {
-        if (response.has("error")) {
+        if (response.has("problems")) {
+            call.completeExceptionally(new InvalidConfigException(
+                    List.of(Json.MAPPER.convertValue(response.path("problems"), Problem[].class))));
+        } else if (response.has("error")) {
             call.completeExceptionally(new IOException(response.path("error").asText()));
         } else {
             call.complete(response.path("result"));
@@ -120,6 +126,9 @@ public final class PipeRpc {
                     : response.putPOJO("result", handler.handle(message.path("request")));
         } catch (InterruptedException | ExecutionException | RuntimeException | Error e) {
             Tasks.report(e);
+            if (e.getCause() instanceof InvalidConfigException invalid) {
+                return response.putPOJO("problems", invalid.problems());
+            }
             return response.put("error", String.valueOf(e.getMessage()));
         }
     }

@@ -6,12 +6,13 @@ import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.policy.Reading;
 import meridian.command.ApiCall;
 import meridian.component.application.Quota;
+import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian scale} and the console's page. */
 public final class ScaleApi {
     public static final ApiCall<String, Applied> APPLY = call("apply", String.class, Applied.class);
-    public static final ApiCall<Declared, Boolean> CHECK = call("check", Declared.class, Boolean.class);
+    public static final ApiCall<Declared, Problem[]> CHECK = call("check", Declared.class, Problem[].class);
     public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);
     public static final ApiCall<Selection, Details[]> SHOW = call("show", Selection.class, Details[].class);
     public static final ApiCall<String, String> FILE = call("file", String.class, String.class);

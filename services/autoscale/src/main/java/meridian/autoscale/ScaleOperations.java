@@ -27,6 +27,7 @@ import meridian.component.NodeContext;
 import meridian.component.UserApi;
 import meridian.component.application.Quota;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /** Authorizes and executes the calls of {@link ScaleApi}. */
 final class ScaleOperations {
@@ -58,10 +59,10 @@ final class ScaleOperations {
     UserApi register() {
         UserApi api = new UserApi(node, Permissions.SCALE);
         api.audited(ScaleApi.APPLY, this::apply);
-        api.read(ScaleApi.CHECK, (request, declared) -> {
-            check(request, declared.text(), Set.of(declared.account()));
-            return true;
-        });
+        api.read(
+                ScaleApi.CHECK,
+                (request, declared) -> InvalidConfigException.collect(
+                        () -> check(request, declared.text(), Set.of(declared.account()))));
         api.audited(ScaleApi.SET, this::set);
         api.audited(
                 ScaleApi.PAUSE,

@@ -13,11 +13,14 @@ import meridian.command.ApiCall;
 import meridian.component.NodeContext;
 import meridian.component.UserApi;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.InvalidConfigException.Problem;
 
 /** Stores each application's {@link GatewayFragment}. */
 final class ApplicationRoutes {
     static final ApiCall<Boolean, All> LIST = new ApiCall<>("edge", "list-routes", Boolean.class, All.class);
-    static final ApiCall<Routes, Boolean> CHECK = new ApiCall<>("edge", "check-routes", Routes.class, Boolean.class);
+    static final ApiCall<Routes, Problem[]> CHECK =
+            new ApiCall<>("edge", "check-routes", Routes.class, Problem[].class);
     static final ApiCall<Routes, Boolean> SET = new ApiCall<>("edge", "set-routes", Routes.class, Boolean.class);
     static final ApiCall<String, Boolean> DELETE = new ApiCall<>("edge", "delete-routes", String.class, Boolean.class);
 
@@ -61,7 +64,7 @@ final class ApplicationRoutes {
             request.requireRoot("");
             return new All(state.texts(""));
         });
-        api.read(CHECK, (request, routes) -> check(request, routes, base));
+        api.read(CHECK, (request, routes) -> InvalidConfigException.collect(() -> check(request, routes, base)));
         api.audited(SET, (request, routes) -> {
             check(request, routes, base);
             state.update(txn -> txn.put(Bytes.utf8(routes.application), Bytes.utf8(routes.text)));
@@ -74,11 +77,10 @@ final class ApplicationRoutes {
         });
     }
 
-    private boolean check(UserApi.Request request, Routes routes, Supplier<String> base) {
+    private void check(UserApi.Request request, Routes routes, Supplier<String> base) {
         request.requireRoot(routes.application);
         Map<String, String> all = new TreeMap<>(state.texts(""));
         all.put(routes.application, routes.text);
         Refusal.unless(!merge(base.get(), all.values()).listeners().isEmpty(), "the gateway has no listener");
-        return true;
     }
 }

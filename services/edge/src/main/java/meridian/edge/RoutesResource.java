@@ -13,6 +13,7 @@ import meridian.component.application.ResourceType;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Draft;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.YamlTree;
 
 /** The section {@code gateway} of an application file. */
@@ -63,8 +64,8 @@ final class RoutesResource implements ResourceType<EmbeddedFile> {
 
     @Override
     public void check(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
-        ApplicationRoutes.CHECK.send(
-                context.cluster(), new ApplicationRoutes.Routes(name, YamlTree.write(wanted.settings())));
+        InvalidConfigException.throwIfAny(List.of(ApplicationRoutes.CHECK.send(
+                context.cluster(), new ApplicationRoutes.Routes(name, YamlTree.write(wanted.settings())))));
     }
 
     @Override

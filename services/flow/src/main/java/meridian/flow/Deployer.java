@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 import meridian.access.ApiToken;
 import meridian.component.NodeContext;
 import meridian.component.UserApi;
@@ -19,6 +18,7 @@ import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /** Checks, previews and deploys pipeline files, once the caller's permissions have been checked. */
 final class Deployer {
@@ -203,11 +203,9 @@ final class Deployer {
         if (pipeline.checkpoint().multipliedBy(4).compareTo(resources.config().transactionTimeout()) > 0) {
             errors.put("checkpoint", "must be at most a quarter of flow.transaction-timeout");
         }
-        if (!errors.isEmpty()) {
-            throw new Refusal(errors.entrySet().stream()
-                    .map(each -> file.error(each.getKey(), each.getValue()))
-                    .collect(Collectors.joining("\n")));
-        }
+        InvalidConfigException.throwIfAny(errors.entrySet().stream()
+                .map(each -> file.error(each.getKey(), each.getValue()))
+                .toList());
         return topics;
     }
 

@@ -6,13 +6,15 @@ import java.util.Set;
 import meridian.command.ApiCall;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
+import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian flow}, and the console's data. */
 public final class FlowApi {
     public static final int PIPELINES_MAX = 200;
     public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>("flow", "check", Deploy.class, Checked.class);
-    public static final ApiCall<Declared, Checked> PLAN = new ApiCall<>("flow", "plan", Declared.class, Checked.class);
+    public static final ApiCall<Declared, Problem[]> PLAN =
+            new ApiCall<>("flow", "plan", Declared.class, Problem[].class);
     public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>("flow", "run", Deploy.class, Checked.class);
     public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW =
             new ApiCall<>("flow", "preview", Sample.class, WorkerApi.Preview.class);

@@ -17,6 +17,7 @@ import meridian.pipeline.Names;
 import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Syntax;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /** Serves {@link FlowApi}: authorizes each request, and audits changes and denials. */
 record FlowOperations(NodeContext node, FlowState state, Resources resources, Deployer deployer, Statuses statuses) {
@@ -29,12 +30,18 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                         file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), false));
         api.read(
                 FlowApi.PLAN,
-                (request, body) -> deployer.deploy(
-                        file(request, body.text(), ""),
-                        new FlowApi.Deploy(body.text(), "", false, false),
-                        request.owner(),
-                        body.pending(),
-                        false));
+                (request, body) -> InvalidConfigException.collect(() -> {
+                    List<String> lost = deployer.deploy(
+                                    file(request, body.text(), ""),
+                                    new FlowApi.Deploy(body.text(), "", false, false),
+                                    request.owner(),
+                                    body.pending(),
+                                    false)
+                            .lost();
+                    Refusal.unless(
+                            lost.isEmpty(),
+                            "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
+                }));
         api.audited(
                 FlowApi.RUN,
                 (request, body) -> deployer.deploy(

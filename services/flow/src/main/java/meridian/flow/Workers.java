@@ -20,6 +20,7 @@ import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
+import meridian.server.config.InvalidConfigException;
 
 /** Starts worker processes from their package. */
 final class Workers {
@@ -113,6 +114,9 @@ final class Workers {
                 handlers.accept(rpc);
                 return rpc.call(method, request).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
             } catch (ExecutionException e) {
+                if (e.getCause() instanceof InvalidConfigException invalid) {
+                    throw invalid;
+                }
                 throw new Refusal(
                         process.waitFor(Duration.ofMillis(100))
                                 ? "The worker exited with code " + process.exitValue()

@@ -11,6 +11,8 @@ import meridian.base.Spelling;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Description;
 import meridian.server.config.Draft;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.InvalidConfigException.Problem;
 import meridian.server.config.RawSettings;
 
 /** Parses a pipeline file, and finds the errors that need neither SQL nor the cluster. */
@@ -22,7 +24,7 @@ public final class PipelineFile {
     private final Pipeline pipeline;
     private final RawSettings values;
     private final List<String> lines;
-    private final List<String> errors = new ArrayList<>();
+    private final List<Problem> errors = new ArrayList<>();
 
     private PipelineFile(String text) {
         this.draft = ConfigFile.draftUntrusted(text, Pipeline::read);
@@ -35,7 +37,7 @@ public final class PipelineFile {
     public static PipelineFile parse(String text) {
         PipelineFile file = new PipelineFile(text);
         file.validate();
-        Syntax.require(file.errors.isEmpty(), String.join("\n", file.errors));
+        InvalidConfigException.throwIfAny(file.errors);
         return file;
     }
 
@@ -48,15 +50,15 @@ public final class PipelineFile {
     }
 
     /** @param path of a key, such as {@code steps.totals} */
-    public String error(String path, String message) {
+    public Problem error(String path, String message) {
         return error(path, 0, message);
     }
 
     /** @param lineInValue from 1; 0 if it is unknown */
-    public String error(String path, int lineInValue, String message) {
+    public Problem error(String path, int lineInValue, String message) {
         int line = values.lineOf(path);
         boolean isBlock = lineInValue > 0 && lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
-        return "line " + (line + (isBlock ? lineInValue : 0)) + ": " + path + ": " + message;
+        return Problem.at(line + (isBlock ? lineInValue : 0), path, message);
     }
 
     private void require(boolean condition, String path, String message) {
@@ -70,7 +72,7 @@ public final class PipelineFile {
     }
 
     private void validate() {
-        draft.problems().forEach(problem -> errors.add(problem.toString()));
+        errors.addAll(draft.problems());
         require(!pipeline.sources().isEmpty(), "sources", "at least one is required");
         require(!pipeline.sinks().isEmpty(), "sinks", "at least one is required");
         require(

@@ -69,7 +69,9 @@ public final class WorkerMain {
             try {
                 return task.get();
             } catch (ExecutionException e) {
-                throw new ExecutionException(PipelineException.describe(e), e);
+                throw new ExecutionException(
+                        PipelineException.describe(e),
+                        PipelineException.causes(e).getLast());
             }
         });
     }

@@ -2,23 +2,19 @@ package meridian.cli.application;
 
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.command.Failure;
+import meridian.command.Text;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
 import meridian.server.config.YamlTree;
 
 /** Collects the problems of an application file, with their lines. */
 final class FileProblems {
-    private static final Pattern WITH_LINE = Pattern.compile("line (\\d+): (.*)");
 
     private final YamlTree file;
     private final List<Problem> problems = new ArrayList<>();
@@ -34,11 +30,7 @@ final class FileProblems {
     }
 
     void add(List<String> path, String message) {
-        problems.add(new Problem(file.lineOf(path), prefix(path) + message));
-    }
-
-    private static String prefix(List<String> path) {
-        return path.isEmpty() ? "" : String.join(".", path) + ": ";
+        problems.add(Problem.at(file.lineOf(path), String.join(".", path), message));
     }
 
     /**
@@ -49,28 +41,22 @@ final class FileProblems {
     <T> Optional<T> attempt(List<String> path, String excerpt, Supplier<T> work) {
         try {
             return Optional.of(work.get());
-        } catch (IllegalArgumentException | Failure e) {
-            Map<String, YamlTree> parsed = new HashMap<>();
-            Supplier<YamlTree> tree = () -> parsed.computeIfAbsent(excerpt, YamlTree::new);
+        } catch (InvalidConfigException e) {
+            YamlTree tree = new YamlTree(excerpt);
             long lines = excerpt.lines().count();
-            String.valueOf(e.getMessage()).lines().forEach(message -> addFromExcerpt(path, tree, lines, message));
-            return Optional.empty();
+            for (Problem problem : e.problems()) {
+                List<String> inFile = new ArrayList<>(path);
+                if (problem.line() <= lines) {
+                    inFile.addAll(tree.pathAt(problem.line()));
+                }
+                rejected.add(inFile);
+                problems.add(
+                        Problem.at(file.lineOf(inFile), String.join(".", path), Text.printableLines(problem.text())));
+            }
+        } catch (IllegalArgumentException | Failure e) {
+            String.valueOf(e.getMessage()).lines().forEach(message -> add(path, message));
         }
-    }
-
-    private void addFromExcerpt(List<String> path, Supplier<YamlTree> excerpt, long lines, String message) {
-        Matcher located = WITH_LINE.matcher(message);
-        if (!located.matches()) {
-            add(path, message);
-            return;
-        }
-        int line = Integer.parseInt(located.group(1));
-        List<String> inFile = new ArrayList<>(path);
-        if (line <= lines) {
-            inFile.addAll(excerpt.get().pathAt(line));
-        }
-        rejected.add(inFile);
-        problems.add(new Problem(file.lineOf(inFile), prefix(path) + located.group(2)));
+        return Optional.empty();
     }
 
     /** Whether an {@link #attempt} has found a problem at this key. */

@@ -129,7 +129,7 @@ public final class ConfigFile implements Fields {
             return new Draft<>(value, problems);
         } catch (TooManyProblems _) {
             problems.sort(Comparator.comparingInt(Problem::line));
-            problems.add(new Problem(problems.getLast().line(), "there are more problems than these"));
+            problems.add(new Problem(problems.getLast().line(), "", "there are more problems than these"));
             throw new InvalidConfigException(problems);
         }
     }
@@ -163,7 +163,7 @@ public final class ConfigFile implements Fields {
     }
 
     static InvalidConfigException invalid(@Nullable Mark mark, String message) {
-        return new InvalidConfigException(List.of(new Problem(line(mark), message)));
+        return new InvalidConfigException(List.of(new Problem(line(mark), "", message)));
     }
 
     /** Whether the text sets the key of a group. It must be parsable. */
@@ -194,7 +194,7 @@ public final class ConfigFile implements Fields {
     private <T> T read(Part<T> part, String where, Node node) {
         int begin = line(node.getStartMark());
         if (!(node instanceof MappingNode mapping)) {
-            report(new Problem(begin, where + ": keys belong here, not '" + shown(node) + "'"));
+            report(Problem.at(begin, where, "keys belong here, not '" + shown(node) + "'"));
             return Description.defaults(part);
         }
         ConfigFile inner = new ConfigFile(folder, confinement, environment, where, begin, problems, references);
@@ -207,7 +207,7 @@ public final class ConfigFile implements Fields {
         } catch (IllegalArgumentException e) {
             if (problems.size() == before) {
                 for (String problem : String.valueOf(e.getMessage()).split("; ", -1)) {
-                    report(new Problem(begin, problem.startsWith(where) ? problem : where + ": " + problem));
+                    report(new Problem(begin, where, problem.startsWith(where) ? problem : where + ": " + problem));
                 }
             }
             inner.readRemaining(part);
@@ -227,8 +227,9 @@ public final class ConfigFile implements Fields {
 
     @Override
     public void check(boolean condition, String name, String problem) {
-        if (!condition && problems.stream().noneMatch(each -> each.text().startsWith(within(name) + ": "))) {
-            report(new Problem(lines.getOrDefault(name, line), path.isEmpty() ? problem : path + ": " + problem));
+        if (!condition && problems.stream().noneMatch(each -> each.path().equals(within(name)))) {
+            int at = lines.getOrDefault(name, line);
+            report(path.isEmpty() ? new Problem(at, name, problem) : Problem.at(at, path, problem));
         }
     }
 
@@ -264,7 +265,7 @@ public final class ConfigFile implements Fields {
     }
 
     private void reportError(String name, String what) {
-        report(new Problem(lines.getOrDefault(name, line), within(name) + ": " + what));
+        report(Problem.at(lines.getOrDefault(name, line), within(name), what));
     }
 
     private String within(String name) {
@@ -322,12 +323,12 @@ public final class ConfigFile implements Fields {
                 return value;
             }
         } catch (NoSuchElementException missing) {
-            report(new Problem(line(node.getStartMark()), within(name) + ": " + missing.getMessage()));
+            report(Problem.at(line(node.getStartMark()), within(name), missing.getMessage()));
             return kind.parser().apply(kind.example());
         } catch (RuntimeException _) {
             // Libraries refuse a value with any exception. The expected format is more helpful than their error.
         }
-        report(new Problem(line(node.getStartMark()), within(name) + ": '" + text + "' is not " + kind.expects()));
+        report(Problem.at(line(node.getStartMark()), within(name), "'" + text + "' is not " + kind.expects()));
         return kind.parser().apply(kind.example());
     }
 

@@ -13,16 +13,14 @@ public record Draft<T>(T value, List<Problem> problems) {
     /** Whether no problem is at, above or below a key such as {@code process.command}. */
     public boolean isValid(String path) {
         return problems.stream()
-                .map(problem -> problem.text().split(": ", 2)[0])
+                .map(Problem::path)
                 .noneMatch(at ->
                         at.isEmpty() || at.equals(path) || at.startsWith(path + ".") || path.startsWith(at + "."));
     }
 
     /** @throws InvalidConfigException with all problems */
     public T orThrow() {
-        if (!problems.isEmpty()) {
-            throw new InvalidConfigException(problems);
-        }
+        InvalidConfigException.throwIfAny(problems);
         return value;
     }
 }

@@ -1,5 +1,6 @@
 package meridian.server.config;
 
+import java.util.Collection;
 import java.util.List;
 
 /** An invalid configuration, with all its errors. */
@@ -11,6 +12,27 @@ public final class InvalidConfigException extends IllegalArgumentException {
         this.problems = List.copyOf(problems);
     }
 
+    /** Work that may find problems in a file. */
+    public interface Check {
+        void run() throws InterruptedException;
+    }
+
+    /** Returns the problems as data, so that they can be sent to another process. */
+    public static Problem[] collect(Check check) throws InterruptedException {
+        try {
+            check.run();
+            return new Problem[0];
+        } catch (InvalidConfigException e) {
+            return e.problems.toArray(Problem[]::new);
+        }
+    }
+
+    public static void throwIfAny(Collection<Problem> problems) {
+        if (!problems.isEmpty()) {
+            throw new InvalidConfigException(List.copyOf(problems));
+        }
+    }
+
     public List<Problem> problems() {
         return problems;
     }
@@ -20,8 +42,18 @@ public final class InvalidConfigException extends IllegalArgumentException {
         return problems.stream().map(Problem::toString).toList();
     }
 
-    /** @param line in the file, from 1 */
-    public record Problem(int line, String text) {
+    /**
+     * One error in a file.
+     *
+     * @param line from 1
+     * @param path of the key at fault, such as {@code process.command}; empty for the whole file
+     */
+    public record Problem(int line, String path, String text) {
+        /** Returns a problem whose text begins with the path. */
+        public static Problem at(int line, String path, String message) {
+            return new Problem(line, path, path.isEmpty() ? message : path + ": " + message);
+        }
+
         @Override
         public String toString() {
             return "line " + line + ": " + text;

@@ -39,7 +39,7 @@ final class References {
         String meant = Spelling.closest(missing.name, known)
                 .map(each -> "did you mean " + each + "?")
                 .orElse("known are " + known);
-        return new Problem(
-                missing.line, missing.where + ": there is no " + missing.name + " in " + missing.group + ": " + meant);
+        return Problem.at(
+                missing.line, missing.where, "there is no " + missing.name + " in " + missing.group + ": " + meant);
     }
 }

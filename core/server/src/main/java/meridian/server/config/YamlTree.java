@@ -69,7 +69,7 @@ public final class YamlTree {
         for (NodeTuple entry : mapping.getValue()) {
             String key = ConfigFile.shown(entry.getKeyNode());
             if (group.containsKey(key)) {
-                duplicates.accept(new Problem(entry.getKeyNode().getStartMark().getLine() + 1, key + ": is set twice"));
+                duplicates.accept(Problem.at(entry.getKeyNode().getStartMark().getLine() + 1, key, "is set twice"));
             } else {
                 group.put(key, read(append(path, key), entry.getKeyNode(), entry.getValueNode()));
             }

@@ -18,6 +18,7 @@ import meridian.component.application.EmbeddedFile;
 import meridian.component.application.FileSection;
 import meridian.component.application.Quota;
 import meridian.component.application.ResourceType;
+import meridian.server.config.InvalidConfigException;
 
 /** The autoscaling targets of an application file. */
 public final class TargetResource implements ResourceType<EmbeddedFile> {
@@ -67,7 +68,8 @@ public final class TargetResource implements ResourceType<EmbeddedFile> {
 
     @Override
     public void check(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
-        ScaleApi.CHECK.send(context.cluster(), new ScaleApi.Declared(wanted.text(name), context.account()));
+        InvalidConfigException.throwIfAny(List.of(
+                ScaleApi.CHECK.send(context.cluster(), new ScaleApi.Declared(wanted.text(name), context.account()))));
     }
 
     @Override

@@ -4,12 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.server.config.Draft;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.InvalidConfigException.Problem;
 import meridian.server.config.RawSettings;
 
 /** Collects the errors of a file that was parsed, with their line numbers. */
 public final class FileErrors {
     private final RawSettings values;
-    private final Set<String> errors = new LinkedHashSet<>();
+    private final Set<Problem> errors = new LinkedHashSet<>();
 
     private final Draft<?> draft;
 
@@ -21,7 +23,7 @@ public final class FileErrors {
     FileErrors(String text, Draft<?> draft) {
         this.values = RawSettings.in(text);
         this.draft = draft;
-        draft.problems().forEach(problem -> errors.add(problem.toString()));
+        errors.addAll(draft.problems());
     }
 
     boolean isInvalid(String path) {
@@ -37,13 +39,11 @@ public final class FileErrors {
     /** @param path of a key, such as {@code process.command} */
     public void require(boolean condition, String path, String message) {
         if (!condition && draft.isValid(path)) {
-            errors.add("line " + values.lineOf(path) + ": " + path + ": " + message);
+            errors.add(Problem.at(values.lineOf(path), path, message));
         }
     }
 
     public void throwIfAny() {
-        if (!errors.isEmpty()) {
-            throw new IllegalArgumentException(String.join("\n", errors));
-        }
+        InvalidConfigException.throwIfAny(errors);
     }
 }

@@ -18,6 +18,7 @@ import meridian.component.application.ResourceType;
 import meridian.flow.FlowApi;
 import meridian.flow.PipelineState;
 import meridian.pipeline.PipelineFile;
+import meridian.server.config.InvalidConfigException;
 
 /** The pipelines of an application file. */
 public final class PipelineResource implements ResourceType<EmbeddedFile> {
@@ -64,11 +65,8 @@ public final class PipelineResource implements ResourceType<EmbeddedFile> {
 
     @Override
     public void check(ApplyContext context, String name, Optional<EmbeddedFile> current, EmbeddedFile wanted) {
-        List<String> lost = FlowCommand.send(
-                        context.cluster(), FlowApi.PLAN, new FlowApi.Declared(wanted.text(name), context.declared()))
-                .lost();
-        Declaration.require(
-                lost.isEmpty(), "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
+        InvalidConfigException.throwIfAny(List.of(FlowCommand.send(
+                context.cluster(), FlowApi.PLAN, new FlowApi.Declared(wanted.text(name), context.declared()))));
     }
 
     @Override

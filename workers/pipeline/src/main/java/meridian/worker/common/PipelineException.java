@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import meridian.pipeline.WorkerApi;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 
 /** An error whose message is meant for the pipeline's owner. */
@@ -31,6 +33,10 @@ public final class PipelineException extends RuntimeException {
     /** The pipeline is not restarted. */
     public static PipelineException permanent(String message) {
         return new PipelineException(message, true, null);
+    }
+
+    public static PipelineException permanent(Problem problem) {
+        return new PipelineException(problem.toString(), true, new InvalidConfigException(List.of(problem)));
     }
 
     public static PipelineException positionLost(String reason) {
