@@ -2,33 +2,21 @@ package meridian.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import meridian.server.HttpCall;
 import meridian.server.Json;
 
-/**
- * JSON over HTTP to nodes. Uses the JDK's older client, because loading the newer one takes longer than the request.
- */
+/** Exchanges JSON with the admin ports of nodes. */
 public final class HttpJson {
     private HttpJson() {}
 
     /** Returns whether the request was accepted. */
     public static boolean post(String url, JsonNode body, Duration timeout) {
-        try {
-            HttpURLConnection connection = open(url, timeout);
-            connection.setRequestProperty("Content-Type", "application/json");
-            connection.setDoOutput(true);
-            Json.MAPPER.writeValue(connection.getOutputStream(), body);
-            connection.getInputStream().close();
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+        return send(new HttpCall("POST", url, timeout).body("application/json", Json.encode(body)), Optional.empty())
+                .isPresent();
     }
 
     /** The JSON at the URL; empty on error or timeout. */
@@ -38,37 +26,24 @@ public final class HttpJson {
 
     /** As above, with a bearer token if there is one. */
     public static Optional<JsonNode> getAs(Optional<String> token, String url, Duration timeout) {
-        return get(url, timeout, Optional.empty(), token);
+        return send(new HttpCall("GET", url, timeout).bearer(token), Optional.empty());
     }
 
     /** @param tls for an https URL: trusts only the queried node, under any host name */
     public static Optional<JsonNode> get(String url, Duration timeout, Optional<SSLContext> tls) {
-        return get(url, timeout, tls, Optional.empty());
+        return send(new HttpCall("GET", url, timeout), tls);
     }
 
-    private static Optional<JsonNode> get(
-            String url, Duration timeout, Optional<SSLContext> tls, Optional<String> token) {
+    private static Optional<JsonNode> send(HttpCall call, Optional<SSLContext> tls) {
         try {
-            HttpURLConnection connection = open(url, timeout);
-            token.ifPresent(text -> connection.setRequestProperty("Authorization", "Bearer " + text));
-            if (connection instanceof HttpsURLConnection secured && tls.isPresent()) {
-                secured.setSSLSocketFactory(tls.get().getSocketFactory());
-                secured.setHostnameVerifier((_, _) -> true);
-            }
-
-            try (InputStream response = connection.getInputStream()) {
-                return Optional.of(Json.MAPPER.readTree(response));
-            }
-        } catch (IOException e) {
+            HttpCall.Response response = call.open(tls.map(SSLContext::getSocketFactory), http -> {
+                if (http instanceof HttpsURLConnection secured && tls.isPresent()) {
+                    secured.setHostnameVerifier((_, _) -> true);
+                }
+            });
+            return Optional.of(Json.read(response.bytes())).filter(_ -> response.isSuccess());
+        } catch (IOException _) {
             return Optional.empty();
         }
-    }
-
-    private static HttpURLConnection open(String url, Duration timeout) throws IOException {
-        HttpURLConnection connection =
-                (HttpURLConnection) URI.create(url).toURL().openConnection();
-        connection.setConnectTimeout((int) timeout.toMillis());
-        connection.setReadTimeout((int) timeout.toMillis());
-        return connection;
     }
 }

@@ -2,9 +2,7 @@ package meridian.s3;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.file.Path;
@@ -20,7 +18,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.access.AccessKey;
 import meridian.base.Backoff;
@@ -29,6 +26,7 @@ import meridian.base.Disk;
 import meridian.base.Hashes;
 import meridian.base.Machine;
 import meridian.command.Failure;
+import meridian.server.HttpCall;
 
 /** A minimal S3 client for commands, backups and tiered storage: each request is a presigned URL.
  *
@@ -134,29 +132,18 @@ public record S3Client(
 
     private Response sendOnce(String url, String method, Map<String, String> headers, byte[] body) {
         try {
-            HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
-            tls.ifPresent(sockets -> ((HttpsURLConnection) http).setSSLSocketFactory(sockets));
-            http.setConnectTimeout((int) timeout.toMillis());
-            http.setReadTimeout((int) timeout.toMillis());
-            http.setRequestMethod(method);
-            headers.forEach(http::setRequestProperty);
-            if (!method.equals("GET")) {
-                http.setRequestProperty(
-                        "Content-Type", contentType(http.getURL().getPath()));
-                http.setDoOutput(true);
-                http.setFixedLengthStreamingMode(body.length);
-                try (OutputStream out = http.getOutputStream()) {
-                    out.write(body);
-                }
-            }
-            int status = http.getResponseCode();
+            HttpCall call = new HttpCall(method, url, timeout);
+            headers.forEach(call::header);
+            // With a fixed length the JDK neither copies the body nor repeats the request by itself.
+            HttpCall.Response response = method.equals("GET")
+                    ? call.open(tls)
+                    : call.body(contentType(URI.create(url).getRawPath()), body)
+                            .open(tls, http -> http.setFixedLengthStreamingMode(body.length));
             return new Response(
-                    status,
-                    Objects.requireNonNullElse(http.getHeaderField("ETag"), ""),
-                    http.getContentLengthLong(),
-                    status < 400
-                            ? http.getInputStream()
-                            : Objects.requireNonNullElse(http.getErrorStream(), InputStream.nullInputStream()));
+                    response.status(),
+                    response.header("ETag").orElse(""),
+                    response.header("Content-Length").map(Long::valueOf).orElse(-1L),
+                    response.body());
         } catch (IOException e) {
             throw new UncheckedIOException(endpoint + ": " + e.getMessage(), e);
         }

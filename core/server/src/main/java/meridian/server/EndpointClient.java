@@ -4,23 +4,16 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -59,26 +52,21 @@ public final class EndpointClient implements AutoCloseable {
 
     /** @param path with its query; it is appended to the endpoint's URL */
     public JsonNode get(String path, Duration timeout) throws IOException, InterruptedException {
-        return exchange(request(path), timeout);
+        return exchange(request("GET", path, timeout));
     }
 
     /** The body of a {@code PATCH} is a JSON merge patch. */
     public void send(String method, String path, Object body, Duration timeout)
             throws IOException, InterruptedException {
-        exchange(
-                request(path)
-                        .header(
-                                "Content-Type",
-                                method.equals("PATCH") ? "application/merge-patch+json" : "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofByteArray(Json.MAPPER.writeValueAsBytes(body))),
-                timeout);
+        String type = method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+        exchange(request(method, path, timeout).body(type, Json.encode(body)));
     }
 
     /** Reads one JSON value per line until the response ends, and fails if that takes longer than the timeout. */
     public void stream(String path, Duration timeout, Consumer<JsonNode> listener)
             throws IOException, InterruptedException {
-        HttpResponse<Stream<String>> response =
-                client().send(request(path).timeout(timeout).build(), BodyHandlers.ofLines());
+        HttpResponse<Stream<String>> response = client().send(
+                        request("GET", path, timeout).request().timeout(timeout).build(), BodyHandlers.ofLines());
         try (Stream<String> lines = response.body()) {
             requireSuccess(response.statusCode(), "");
             CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -89,10 +77,8 @@ public final class EndpointClient implements AutoCloseable {
         }
     }
 
-    private HttpRequest.Builder request(String path) throws IOException {
-        String base = endpoint.url().toString();
-        HttpRequest.Builder request = HttpRequest.newBuilder(
-                        URI.create((path.startsWith("/") ? base.replaceFirst("/$", "") : base) + path))
+    private HttpCall request(String method, String path, Duration timeout) throws IOException {
+        HttpCall request = new HttpCall(method, HttpCall.resolve(endpoint.url(), path), timeout)
                 .header("Accept", "application/json");
         if (endpoint.tokenFile().isPresent()) {
             String token = read(endpoint.tokenFile().get()).toUtf8().strip();
@@ -105,24 +91,11 @@ public final class EndpointClient implements AutoCloseable {
         return request;
     }
 
-    private JsonNode exchange(HttpRequest.Builder request, Duration timeout) throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<String>> pending =
-                client().sendAsync(request.build(), BodyHandlers.limiting(BodyHandlers.ofString(), RESPONSE_BYTES_MAX));
-        try {
-            HttpResponse<String> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            requireSuccess(response.statusCode(), response.body());
-            return parse(response.body());
-        } catch (ExecutionException e) {
-            throw new IOException(
-                    e.getCause() instanceof ConnectException
-                            ? "failed to connect to " + endpoint.url().getAuthority()
-                            : Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                    e);
-        } catch (TimeoutException _) {
-            throw new HttpTimeoutException("no response within " + timeout.toMillis() + " ms");
-        } finally {
-            pending.cancel(true);
-        }
+    private JsonNode exchange(HttpCall request) throws IOException, InterruptedException {
+        HttpCall.Response response = request.fetch(client(), RESPONSE_BYTES_MAX);
+        String body = Bytes.wrap(response.bytes()).toUtf8();
+        requireSuccess(response.status(), body);
+        return parse(body);
     }
 
     private static void requireSuccess(int status, String body) throws StatusException {

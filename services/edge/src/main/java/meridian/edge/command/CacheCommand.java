@@ -3,16 +3,12 @@ package meridian.edge.command;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,6 +21,7 @@ import meridian.command.Remote;
 import meridian.command.Screen;
 import meridian.component.Formats;
 import meridian.edge.CacheOperations;
+import meridian.server.HttpCall;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -58,18 +55,15 @@ abstract class CacheCommand implements Callable<Integer> {
     }
 
     /** @param direct the request to an admin listener, from its URL */
-    final JsonNode run(String operation, JsonNode request, Function<String, HttpRequest.Builder> direct)
-            throws InterruptedException {
+    final JsonNode run(String operation, JsonNode request, Function<String, HttpCall> direct) {
         if (admin == null) {
             return remote.with(connection -> connection.run(operation, request));
         }
-        try (HttpClient client =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            HttpRequest.Builder sent = direct.apply("http://" + admin).timeout(RESPONSE_MAX);
-            passwords.token().ifPresent(token -> sent.header("Authorization", "Bearer " + token));
-            HttpResponse<String> response = client.send(sent.build(), HttpResponse.BodyHandlers.ofString());
-            JsonNode body = Json.read(response.body());
-            if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+        try {
+            HttpCall.Response response =
+                    direct.apply("http://" + admin).bearer(passwords.token()).open(Optional.empty());
+            JsonNode body = Json.read(response.bytes());
+            if (!response.isSuccess()) {
                 throw new Failure(body.path("error").asText());
             }
             return body;
@@ -127,7 +121,7 @@ abstract class CacheCommand implements Callable<Integer> {
         }
 
         @Override
-        public Integer call() throws InterruptedException {
+        public Integer call() {
             ObjectNode request = Json.object().put("soft", soft);
             urls.forEach(request.putArray("urls")::add);
             (all ? List.of("*") : prefixes).forEach(request.putArray("prefixes")::add);
@@ -135,8 +129,8 @@ abstract class CacheCommand implements Callable<Integer> {
             JsonNode result = run(
                     CacheOperations.PURGE,
                     request,
-                    url -> HttpRequest.newBuilder(URI.create(url + "/purge"))
-                            .POST(HttpRequest.BodyPublishers.ofString(request.toString())));
+                    url -> new HttpCall("POST", url + "/purge", RESPONSE_MAX)
+                            .body("application/json", Json.encode(request)));
             List<String> missing = result.path("nodes")
                     .valueStream()
                     .filter(node -> !node.path("applied").asBoolean())
@@ -171,12 +165,14 @@ abstract class CacheCommand implements Callable<Integer> {
         }
 
         @Override
-        public Integer call() throws InterruptedException {
+        public Integer call() {
             JsonNode result = run(
                     CacheOperations.CACHED,
                     Json.object().put("url", url),
-                    base -> HttpRequest.newBuilder(
-                            URI.create(base + "/cache?url=" + URLEncoder.encode(url, StandardCharsets.UTF_8))));
+                    base -> new HttpCall(
+                            "GET",
+                            base + "/cache?url=" + URLEncoder.encode(url, StandardCharsets.UTF_8),
+                            RESPONSE_MAX));
             if (output == OutputFormat.json) {
                 screen.json(result);
                 return ExitCode.OK;

@@ -3,14 +3,8 @@ package meridian.edge.guard;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import meridian.server.HttpCall;
 
 /** Fetches a document over HTTP. */
 final class HttpSource implements PeriodicRefresh.Source {
@@ -30,24 +24,13 @@ final class HttpSource implements PeriodicRefresh.Source {
 
     @Override
     public byte[] read() throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(address)
+        HttpCall.Response response = new HttpCall("GET", address.toString(), timeout)
                 .header("Accept", "application/json")
-                .build();
-        CompletableFuture<HttpResponse<byte[]>> requested =
-                client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), bytesMax));
-        try {
-            HttpResponse<byte[]> response = requested.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (response.statusCode() != OK) {
-                throw new IOException("the response status was " + response.statusCode());
-            }
-            return response.body();
-        } catch (ExecutionException e) {
-            throw new IOException(String.valueOf(e.getCause()), e);
-        } catch (TimeoutException e) {
-            throw new IOException("no response within " + timeout.toMillis() + " ms", e);
-        } finally {
-            requested.cancel(true);
+                .fetch(client, bytesMax);
+        if (response.status() != OK) {
+            throw new IOException("the response status was " + response.status());
         }
+        return response.bytes();
     }
 
     @Override

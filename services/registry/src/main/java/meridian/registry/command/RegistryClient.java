@@ -3,17 +3,13 @@ package meridian.registry.command;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.DatagramSocket;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.Bytes;
@@ -22,6 +18,7 @@ import meridian.command.Remote;
 import meridian.command.Text;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminResponse;
+import meridian.server.HttpCall;
 import meridian.server.Json;
 import meridian.server.TlsFiles;
 
@@ -112,27 +109,17 @@ final class RegistryClient {
     }
 
     private Response request(String method, String path, String body, Duration timeout) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) URI.create((tls.isPresent() ? "https://" : "http://")
-                        + nodes.get(current).connectable() + "/v1/" + path)
-                .toURL()
-                .openConnection();
-        tls.ifPresent(sockets -> ((HttpsURLConnection) connection).setSSLSocketFactory(sockets));
-        connection.setConnectTimeout(CONNECT_MILLIS);
-        connection.setReadTimeout((int) timeout.toMillis());
-        connection.setRequestMethod(method);
-        connection.setRequestProperty("X-Consul-Token", token);
-        if (!body.isEmpty()) {
-            connection.setDoOutput(true);
-            connection.getOutputStream().write(Bytes.utf8(body).array());
-        }
-        int status = connection.getResponseCode();
-        try (InputStream content =
-                status == AdminResponse.OK ? connection.getInputStream() : connection.getErrorStream()) {
-            return new Response(
-                    status,
-                    content == null ? "" : Bytes.wrap(content.readAllBytes()).toUtf8(),
-                    connection.getHeaderFieldLong("X-Consul-Index", 0),
-                    "false".equals(connection.getHeaderField("X-Consul-KnownLeader")));
-        }
+        String url =
+                (tls.isPresent() ? "https://" : "http://") + nodes.get(current).connectable() + "/v1/" + path;
+        HttpCall call = new HttpCall(method, url, timeout).header("X-Consul-Token", token);
+        HttpCall.Response response = (body.isEmpty()
+                        ? call
+                        : call.body("application/json", Bytes.utf8(body).array()))
+                .open(tls, http -> http.setConnectTimeout(CONNECT_MILLIS));
+        return new Response(
+                response.status(),
+                Bytes.wrap(response.bytes()).toUtf8(),
+                response.header("X-Consul-Index").map(Long::valueOf).orElse(0L),
+                response.header("X-Consul-KnownLeader").equals(Optional.of("false")));
     }
 }
