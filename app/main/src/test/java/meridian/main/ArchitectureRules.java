@@ -249,6 +249,28 @@ final class ArchitectureRules {
     static final ArchRule ONLY_ITS_PROCESS_KNOWS_ZOOKEEPER =
             onlyIn("meridian.zookeeper.process", "org.apache.zookeeper..");
 
+    /** Private fields, and our classes in a library's packages, are for its patches. Two classes implement the hooks into ZooKeeper. */
+    static final ArchRule ONLY_PATCHES_USE_INTERNALS = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(resideInAPackage("..patch")))
+                    .and(not(named(
+                            "meridian.server.PatchedLibrary",
+                            "meridian.zookeeper.process.Connection",
+                            "meridian.zookeeper.process.QuorumLinks"))))
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.apache.ratis.server.impl")
+                    .or(named(
+                            "meridian.server.PatchedLibrary",
+                            "org.apache.ratis.server.storage.AtomicMetadataFile",
+                            "org.apache.ratis.server.storage.ConfigurationFile",
+                            "org.apache.ratis.server.storage.RaftStorageImpl",
+                            "org.apache.zookeeper.server.ExternalServerCnxn",
+                            "org.apache.zookeeper.server.quorum.ExternalQuorumPeer")))
+            .orShould()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "opens a private member",
+                    access -> access.getName().matches("setAccessible|trySetAccessible|privateLookupIn")));
+
     static final ArchRule ONLY_CACHE_KNOWS_LUA = onlyIn("meridian.cache", "org.luaj..");
 
     /** Passwords are hashed in one place. */

@@ -88,6 +88,10 @@ class ArchitectureRulesTest {
                         "handlers report their exceptions",
                         ArchitectureRules.HANDLERS_REPORT_THEIR_EXCEPTIONS,
                         StartsThread.class),
+                rule(
+                        "only patches use internals",
+                        ArchitectureRules.ONLY_PATCHES_USE_INTERNALS,
+                        RuleViolations.Patches.class),
                 rule("no sleep", ArchitectureRules.NO_SLEEP, RuleViolations.Sleeps.class),
                 rule("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
                 rule("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),

@@ -8,6 +8,7 @@ import java.lang.foreign.Linker;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.bouncycastle.crypto.digests.SHA256Digest;
@@ -87,6 +88,12 @@ final class RuleViolations {
     static final class Reflects {
         Class<?> find() throws ClassNotFoundException {
             return Class.forName("java.lang.String");
+        }
+    }
+
+    static final class Patches {
+        Object field() {
+            return PatchedLibrary.field(RaftPeerId.class, "id");
         }
     }
 

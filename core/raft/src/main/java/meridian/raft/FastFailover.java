@@ -16,6 +16,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.net.LinkStatus;
 import meridian.net.Transport;
+import meridian.raft.patch.Demotion;
 import meridian.server.Tasks;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Durations;
@@ -16,6 +17,7 @@ import meridian.base.Invariant;
 import meridian.base.NodeId;
 import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
+import meridian.raft.patch.RatisPatches;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -27,11 +29,8 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.storage.AtomicMetadataFile;
-import org.apache.ratis.server.storage.ConfigurationFile;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.server.storage.RaftStorageImpl;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -59,7 +58,7 @@ final class MachineAdapter extends BaseStateMachine {
     private final Durations applies = new Durations();
     private final Durations persists = new Durations();
     private volatile @Nullable Path received;
-    private volatile @Nullable ConfigurationFile configurationFile;
+    private volatile @Nullable Consumer<LogEntryProto> storeMembers;
 
     MachineAdapter(
             StateMachine machine,
@@ -84,8 +83,7 @@ final class MachineAdapter extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
-        AtomicMetadataFile.install(storage, disk::replace);
-        configurationFile = new ConfigurationFile((RaftStorageImpl) storage, disk::replace);
+        storeMembers = RatisPatches.protectStorage(storage, disk);
         getLifeCycle().startAndTransition(() -> setLastAppliedTermIndex(termIndex(machine.applied())));
     }
 
@@ -193,8 +191,8 @@ final class MachineAdapter extends BaseStateMachine {
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         try {
-            Objects.requireNonNull(configurationFile)
-                    .ensureStored(LogEntryProto.newBuilder()
+            Objects.requireNonNull(storeMembers)
+                    .accept(LogEntryProto.newBuilder()
                             .setTerm(term)
                             .setIndex(index)
                             .setConfigurationEntry(configuration)

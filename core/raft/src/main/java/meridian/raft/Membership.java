@@ -15,6 +15,7 @@ import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 import meridian.net.Transport;
 import meridian.raft.Replicator.MemberChange;
+import meridian.raft.patch.RatisPatches;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -22,12 +23,9 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
-import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 
 /** Membership changes and leadership transfer. Works on the leader only. */
 final class Membership {
@@ -260,7 +258,7 @@ final class Membership {
         try {
             return request.send().handle((reply, failure) -> {
                 Throwable problem = failure == null ? reply.getException() : Failures.cause(failure);
-                if (isBusy(problem)) {
+                if (RatisPatches.isBusy(problem)) {
                     throw new CompletionException(problem);
                 } else if (failure != null) {
                     return Outcome.unknown(Failures.message(failure));
@@ -272,13 +270,6 @@ final class Membership {
         } catch (IOException e) {
             return CompletableFuture.completedFuture(Outcome.notApplied(Refusal.LEADER_CHANGED, Failures.message(e)));
         }
-    }
-
-    /** Ratis has no dedicated exception type for a leader change. */
-    private static boolean isBusy(@Nullable Throwable problem) {
-        return problem instanceof ReconfigurationInProgressException
-                || (problem instanceof TransferLeadershipException
-                        && String.valueOf(problem.getMessage()).contains("reconfiguration in progress"));
     }
 
     private interface Request {

@@ -19,12 +19,14 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.raft.patch.Demotion;
+import meridian.raft.patch.DurableAppends;
+import meridian.raft.patch.RatisPatches;
+import meridian.raft.patch.SnapshotNotices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -50,8 +52,7 @@ final class NodeRpc implements RaftServerRpc {
     private final RaftConfig config;
     private final ReadLease lease;
     private final DurableAppends appends;
-    /** The leader's notification for a snapshot that was pulled but is not installed yet. */
-    private volatile @Nullable NotificationProto snapshotNotice;
+    private final SnapshotNotices notices;
 
     private final Map<NodeId, PipelinedAppender> appenders = new ConcurrentHashMap<>();
     private final ScheduledExecutorService control;
@@ -65,6 +66,7 @@ final class NodeRpc implements RaftServerRpc {
         this.transport = transport;
         this.config = config;
         this.lease = lease;
+        this.notices = new SnapshotNotices(server);
         this.control = Executors.newScheduledThreadPool(CONTROL_THREADS, config.threads("raft-control"));
         this.appends = new DurableAppends(server, Peers.groupId(config.cluster()));
     }
@@ -72,7 +74,7 @@ final class NodeRpc implements RaftServerRpc {
     @Override
     public void start() throws IOException {
         RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
-        LearnerTimer.stop(division);
+        RatisPatches.stopLearnerTimer(division);
         demotion = new Demotion(server, division);
         transport.serve(RaftServices.APPEND, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.HEARTBEAT, (from, request) -> handleAppend(request));
@@ -90,7 +92,7 @@ final class NodeRpc implements RaftServerRpc {
         try {
             AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(bytes);
             requireAddressedToUs(request.getServerRequest());
-            if (snapshotNotice != null && hasPulled()) {
+            if (notices.isPending() && hasPulled()) {
                 controlled(() -> {
                     installPulled(request.getServerRequest(), request.getLeaderTerm());
                     return new byte[0];
@@ -146,31 +148,12 @@ final class NodeRpc implements RaftServerRpc {
         InstallSnapshotRequestProto request = InstallSnapshotRequestProto.parseFrom(bytes);
         requireAddressedToUs(request.getServerRequest());
         installPulled(request.getServerRequest(), request.getLeaderTerm());
-        return install(request).toByteArray();
+        return notices.deliver(request).toByteArray();
     }
 
-    private synchronized InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-        InstallSnapshotReplyProto reply = server.installSnapshot(request);
-        if (reply.getResult() == InstallSnapshotResult.IN_PROGRESS) {
-            snapshotNotice = request.getNotification();
-        } else if (reply.getResult() == InstallSnapshotResult.SNAPSHOT_INSTALLED) {
-            snapshotNotice = null;
-        }
-        return reply;
-    }
-
-    /**
-     * Installs the pulled snapshot. Ratis waits until the leader repeats the same notification, and accepts no entries
-     * until then. But there may be a new leader, whose log starts elsewhere or has all missing entries.
-     */
     private void installPulled(RaftRpcRequestProto leader, long term) throws IOException {
-        NotificationProto notice = snapshotNotice;
-        if (notice != null && hasPulled()) {
-            install(InstallSnapshotRequestProto.newBuilder()
-                    .setServerRequest(leader)
-                    .setLeaderTerm(term)
-                    .setNotification(notice)
-                    .build());
+        if (hasPulled()) {
+            notices.repeat(leader, term);
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
+import meridian.raft.patch.RatisPatches;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -231,22 +232,12 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    /**
-     * Ratis treats a follower that joined as a learner as initializing for this leader's whole term, and such a
-     * follower neither votes nor stands for election. But it is a voter once promoted.
-     */
-    private AppendEntriesRequestProto settled(AppendEntriesRequestProto request) {
-        boolean hasVote = getServer().getRaftConf().getPeer(getFollowerId()) != null;
-        return request.getInitializing() && hasVote
-                ? request.toBuilder().setInitializing(false).build()
-                : request;
-    }
-
     private void send(AppendEntriesRequestProto request, long sentInRun) {
         boolean heartbeat = request.getEntriesCount() == 0;
         Timestamp sent = Timestamp.currentTime();
         getFollower().updateLastRpcSendTime(heartbeat);
-        getServerRpc().append(settled(request)).whenComplete((reply, failure) -> {
+        AppendEntriesRequestProto repaired = RatisPatches.clearInitializing(request, getServer(), getFollowerId());
+        getServerRpc().append(repaired).whenComplete((reply, failure) -> {
             arrived(heartbeat, sentInRun);
             if (failure != null) {
                 lost(request, sentInRun, failure);

@@ -7,6 +7,7 @@ import meridian.base.Disk;
 import meridian.net.Transport;
 import meridian.raft.log.DamagedLog;
 import meridian.raft.log.LogCheck;
+import meridian.raft.patch.RatisThreads;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;

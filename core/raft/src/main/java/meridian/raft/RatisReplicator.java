@@ -28,6 +28,8 @@ import meridian.base.Urgency;
 import meridian.net.Transport;
 import meridian.raft.log.DamagedLog;
 import meridian.raft.log.LogCheck;
+import meridian.raft.patch.Demotion;
+import meridian.raft.patch.RatisPatches;
 import meridian.server.Tasks;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -106,6 +108,7 @@ public final class RatisReplicator implements Replicator {
             Disk disk,
             BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
+        RatisPatches.check();
         try {
             RatisReplicator replicator =
                     new RatisReplicator(config, transport, machine, new HybridClock(clock), ticker, disk, fatal);

@@ -1,15 +1,26 @@
 package meridian.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import meridian.base.Bytes;
 import meridian.base.Outcome;
 import meridian.raft.Cluster.Node;
+import meridian.raft.patch.DurableAppends;
+import meridian.server.Tasks;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,6 +117,65 @@ class DurableAppendsTest {
             diskWorks.countDown();
             cluster.write(cluster.leader(), "after");
             cluster.awaitSame();
+        }
+    }
+
+    @Test
+    void entries_that_reach_the_disk_in_a_later_term_are_not_acknowledged() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.electsSlowly();
+            cluster.startAll();
+            Node leader = cluster.leader();
+            cluster.write(leader, "before");
+            cluster.awaitSame();
+            Node follower = cluster.follower();
+            holdTheDiskOf(follower);
+            cluster.stop(follower);
+            Node slow = cluster.start(follower.member.node().name());
+            List<CompletableFuture<byte[]>> replies = new CopyOnWriteArrayList<>();
+            cluster.switchboard.intercept(slow.member.node(), RaftServices.APPEND, handler -> (from, request) -> {
+                CompletableFuture<byte[]> reply = handler.handle(from, request);
+                replies.add(reply);
+                return reply;
+            });
+            cluster.write(leader, "waits for the disk");
+            Cluster.await("the entry arrives", () -> !replies.isEmpty());
+            long term = leader.replicator.status().term();
+
+            cluster.transfer(leader, cluster.thirdBeside(leader, slow));
+            Cluster.await(
+                    "it knows the later term", () -> slow.replicator.status().term() > term);
+            diskWorks.countDown();
+
+            assertThatThrownBy(() -> Cluster.get(replies.getFirst()))
+                    .hasMessageContaining("term " + term + " has ended");
+        }
+    }
+
+    @Test
+    void an_append_to_a_candidate_does_not_block_the_thread_that_delivers_it() {
+        try (Cluster cluster = Cluster.started(folder, 2)) {
+            Node leader = cluster.leader();
+            Node candidate = cluster.follower();
+            RaftServer.Division division = candidate.replicator.division;
+            RaftGroupId group = division.getMemberId().getGroupId();
+            cluster.switchboard.isolate(candidate.member.node());
+            Cluster.await("its election timeout", () -> division.getInfo().isCandidate());
+            AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(RaftRpcRequestProto.newBuilder()
+                            .setRequestorId(Peers.peerId(leader.member).toByteString())
+                            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(group)))
+                    .setLeaderTerm(division.getInfo().getCurrentTerm())
+                    .build();
+            DurableAppends appends = new DurableAppends(division.getRaftServer(), group);
+
+            CompletableFuture<AppendEntriesReplyProto> reply;
+            // Ratis cannot end the election without this monitor.
+            synchronized (division) {
+                reply = Cluster.get(Tasks.supply(() -> appends.take(heartbeat)));
+            }
+
+            assertThat(Cluster.get(reply).getTerm()).isEqualTo(heartbeat.getLeaderTerm());
         }
     }
 

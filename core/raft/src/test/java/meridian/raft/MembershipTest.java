@@ -2,6 +2,7 @@ package meridian.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.base.Poll;
 import meridian.raft.Cluster.Node;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.SnapshotConfiguration;
 import org.junit.jupiter.api.Tag;
@@ -305,6 +308,55 @@ class MembershipTest {
             cluster.stop(leader);
             cluster.write(cluster.leader(), "without it");
             cluster.awaitSame();
+        }
+    }
+
+    @Test
+    void a_leadership_transfer_waits_for_a_membership_change() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.electsSlowly();
+            cluster.startAll();
+            Node leader = cluster.leader();
+            Node next = cluster.follower();
+            cluster.write(leader, "before");
+            cluster.awaitSame();
+            cluster.switchboard.hold(RaftServices.APPEND);
+            leader.replicator.change(new Replicator.MemberChange.Demote(
+                    cluster.thirdBeside(leader, next).member.node()));
+            Cluster.await(
+                    "the change begins",
+                    () -> !leader.replicator
+                            .division
+                            .getRaftConf()
+                            .getPreviousPeers()
+                            .isEmpty());
+
+            CompletableFuture<Outcome<NodeId>> transfer = leader.replicator.transferLeadership(next.member.node());
+
+            assertThat(Poll.until(Duration.ofMillis(300), transfer::isDone)).isFalse();
+            cluster.switchboard.heal();
+            assertThat(Cluster.get(transfer)).isEqualTo(Outcome.applied(next.member.node()));
+        }
+    }
+
+    /** A member that has started with a configuration that lacks it takes no part in elections while appends have this flag. */
+    @Test
+    void a_promoted_learner_is_not_told_that_it_is_initializing() throws IOException {
+        try (Cluster cluster = Cluster.started(folder, 1)) {
+            Node added = cluster.join("n2", true);
+            cluster.awaitSame();
+            assertThat(Cluster.get(added.replicator.change(new Replicator.MemberChange.Promote(added.member.node()))))
+                    .isInstanceOf(Outcome.Applied.class);
+            CompletableFuture<byte[]> append = new CompletableFuture<>();
+            cluster.switchboard.intercept(added.member.node(), RaftServices.APPEND, handler -> (from, request) -> {
+                append.complete(request);
+                return handler.handle(from, request);
+            });
+
+            cluster.write(added, "together");
+
+            assertThat(AppendEntriesRequestProto.parseFrom(Cluster.get(append)).getInitializing())
+                    .isFalse();
         }
     }
 }

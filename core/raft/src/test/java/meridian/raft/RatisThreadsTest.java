@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import meridian.raft.patch.RatisThreads;
 import org.apache.ratis.util.OpenCloseState;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -7,7 +7,6 @@ import com.yammer.metrics.core.MetricName;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
@@ -31,11 +30,13 @@ import kafka.server.StandardFaultHandlerFactory;
 import meridian.base.Machine;
 import meridian.component.FirstUse;
 import meridian.kafka.delay.DelayRelay;
-import meridian.kafka.security.ClientGuard;
+import meridian.kafka.patch.ClientGuard;
+import meridian.kafka.patch.KafkaPatches;
+import meridian.kafka.patch.RequestQueue;
+import meridian.kafka.patch.RetriedBatches;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.controller.QuorumController;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -59,8 +60,6 @@ final class Broker implements AutoCloseable {
     private static final Duration BROKERS_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final String SIZE = "Log.Size";
-    private static final Field REPLICATION = KafkaFields.find(QuorumController.class, "replicationControl");
-    private static final Field DEFAULT_FACTOR = KafkaFields.find(REPLICATION.getType(), "defaultReplicationFactor");
 
     /** The metrics of a {@link Load}, in its order. Kafka has hundreds more. */
     private static final List<String> LOAD = List.of(
@@ -200,6 +199,7 @@ final class Broker implements AutoCloseable {
      * @param brokers how many should be ready before it serves clients
      */
     static Broker start(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
+        KafkaPatches.check();
         Broker started = new Broker(settings, brokers, guard, links);
         started.controller.ifPresent(ControllerServer::startup);
         started.broker.startup();
@@ -262,8 +262,7 @@ final class Broker implements AutoCloseable {
 
     /** Kafka has no way to change this setting without a restart. */
     void setDefaultReplicationFactor(int factor) {
-        controller.ifPresent(server ->
-                KafkaFields.write(DEFAULT_FACTOR, KafkaFields.read(REPLICATION, server.controller()), (short) factor));
+        controller.ifPresent(server -> KafkaPatches.setDefaultReplicationFactor(server, factor));
     }
 
     private static long number(Metric metric) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.kafka.security.ClientGuard;
+import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.security.NodeCredential;
 import meridian.kafka.security.PasswordCheck;
 import meridian.kafka.security.PrincipalBuilder;

@@ -12,6 +12,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kafka.network.RequestChannel;
+import meridian.kafka.patch.RequestQueue;
 import meridian.net.LinkStatus;
 import meridian.server.Tasks;
 import org.apache.kafka.network.Request;
@@ -19,7 +20,7 @@ import org.apache.kafka.network.Request;
 /**
  * Applies {@code region cut} and simulated round trips to the requests of other brokers. It is used only with {@code links.shaping-allowed}.
  */
-final class SimulatedLinks {
+final class SimulatedLinks implements RequestQueue.Interceptor {
     /** The client ids of Kafka's brokers and of our own clients have the broker's id as their first number. */
     private static final Pattern BROKER_ID = Pattern.compile("\\d{1,9}");
 
@@ -69,7 +70,8 @@ final class SimulatedLinks {
      * Drops or delays the request, and returns whether it has. Kafka reads a connection's next request after the response, so delays keep
      * the order and are bounded in number.
      */
-    boolean intercept(Request request, RequestChannel channel, Runnable deliver) {
+    @Override
+    public boolean intercept(Request request, RequestChannel channel, Runnable deliver) {
         int sender = sender(request);
         if (shapes.cut.contains(sender)) {
             channel.closeConnection(request, Map.of());

@@ -19,10 +19,11 @@ import meridian.server.PipeRpc;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
 import meridian.worker.connect.Sampler;
-import meridian.worker.engine.EmbeddedFlink;
 import meridian.worker.engine.RunningJob;
 import meridian.worker.job.Compiler;
 import meridian.worker.job.PreviewRows;
+import meridian.worker.patch.EmbeddedFlink;
+import meridian.worker.patch.FlinkPatches;
 import org.apache.flink.client.program.ClusterClient;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.FileSystem;
@@ -36,6 +37,7 @@ public final class WorkerMain {
     public static void main(String[] arguments) {
         PipeRpc rpc = new PipeRpc(System.out);
         System.setOut(System.err);
+        FlinkPatches.check();
         NodeClient node = new NodeClient(rpc);
         Monitor monitor = new Monitor();
         CompletableFuture<Boolean> stop = new CompletableFuture<>();

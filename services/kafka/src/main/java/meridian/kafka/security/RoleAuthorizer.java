@@ -17,6 +17,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.Grant;
+import meridian.kafka.patch.ClientGuard;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -112,7 +113,7 @@ public final class RoleAuthorizer implements Authorizer {
     }
 
     /** A principal has only a name. {@link ClientGuard} closes its connection when its login is no longer valid. */
-    static Caller caller(KafkaPrincipal principal, InetAddress address) {
+    public static Caller caller(KafkaPrincipal principal, InetAddress address) {
         if (principal.getPrincipalType().equals(PrincipalBuilder.NODE)) {
             return Caller.NODE;
         }

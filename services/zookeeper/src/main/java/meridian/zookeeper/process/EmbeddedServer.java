@@ -18,6 +18,8 @@ import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.zookeeper.Membership;
 import meridian.zookeeper.ServerApi;
+import meridian.zookeeper.process.patch.BoundedDatabase;
+import meridian.zookeeper.process.patch.ZooKeeperPatches;
 import org.apache.zookeeper.metrics.impl.DefaultMetricsProvider;
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.PurgeTxnLog;
@@ -26,7 +28,6 @@ import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.auth.ProviderRegistry;
 import org.apache.zookeeper.server.auth.SASLAuthenticationProvider;
 import org.apache.zookeeper.server.persistence.FileSnap;
-import org.apache.zookeeper.server.quorum.ExternalQuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.flexible.QuorumVerifier;
@@ -69,6 +70,7 @@ record EmbeddedServer(
 
     static EmbeddedServer start(ServerApi.Launch launch, RemoteAccess access) throws ExecutionException {
 
+        ZooKeeperPatches.check();
         PROPERTIES.forEach((name, value) -> System.setProperty("zookeeper." + name, value));
         ServerMetrics.metricsProviderInitialized(new DefaultMetricsProvider());
         ProviderRegistry.initialize();
@@ -76,8 +78,7 @@ record EmbeddedServer(
             QuorumPeerConfig config = configure(launch);
             requireReadable(config);
             QuorumLinks links = new QuorumLinks(launch);
-            QuorumPeer peer = new ExternalQuorumPeer(links, config.getConfigFilename());
-            peer.setTxnFactory(new SyncedSnapshots(config.getDataDir()));
+            QuorumPeer peer = ZooKeeperPatches.newPeer(config, links);
             ZKDatabase database = new BoundedDatabase(peer.getTxnFactory());
             EmbeddedServer server =
                     new EmbeddedServer(launch, peer, database, new Clients(launch, access, database), links);

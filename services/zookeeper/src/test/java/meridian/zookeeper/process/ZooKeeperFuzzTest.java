@@ -15,6 +15,8 @@ import meridian.testkit.fuzz.FuzzTarget;
 import meridian.testkit.fuzz.Loopback;
 import meridian.zookeeper.Membership;
 import meridian.zookeeper.ServerApi;
+import meridian.zookeeper.process.patch.BoundedDatabase;
+import meridian.zookeeper.process.patch.SyncedSnapshots;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.ZooKeeperServer;

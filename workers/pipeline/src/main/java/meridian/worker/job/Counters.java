@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.pipeline.Progress;
+import meridian.worker.patch.FlinkPatches;
 import org.apache.flink.api.common.accumulators.LongCounter;
 import org.apache.flink.api.common.accumulators.LongMaximum;
 import org.apache.flink.api.common.accumulators.SimpleAccumulator;
@@ -19,8 +20,6 @@ import org.apache.flink.api.common.state.ListState;
 import org.apache.flink.api.common.state.ListStateDescriptor;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.java.tuple.Tuple2;
-import org.apache.flink.runtime.metrics.groups.InternalOperatorMetricGroup;
-import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +55,7 @@ public final class Counters implements Serializable {
                         .add(saved.f1));
         counters.forEach((name, counter) -> runtime.addAccumulator(part + SEPARATOR + name, counter));
         if (counters.containsKey(Progress.RECORDS)) {
-            TaskIOMetricGroup task = ((InternalOperatorMetricGroup) runtime.getMetricGroup()).getTaskIOMetricGroup();
+
             long started = Machine.ticker().nanos();
             gauge(
                     runtime,
@@ -64,7 +63,7 @@ public final class Counters implements Serializable {
                     () -> new LongMaximum(
                             Machine.ticker().since(started).compareTo(WARM_UP) < 0
                                     ? -1
-                                    : 100 - task.getIdleTimeMsPerSecond().getValue() / 10));
+                                    : 100 - FlinkPatches.idlePercent(runtime)));
         }
     }
 

@@ -8,20 +8,18 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
+import meridian.worker.patch.FinalWatermarkOperator;
+import meridian.worker.patch.FlinkPatches;
 import org.apache.flink.api.common.accumulators.LongCounter;
 import org.apache.flink.api.common.accumulators.LongMaximum;
 import org.apache.flink.api.common.accumulators.LongMinimum;
 import org.apache.flink.api.common.functions.RuntimeContext;
 import org.apache.flink.api.common.typeinfo.Types;
-import org.apache.flink.runtime.metrics.groups.InternalOperatorMetricGroup;
-import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.TimerService;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.functions.ProcessFunction;
-import org.apache.flink.streaming.api.operators.ProcessOperator;
-import org.apache.flink.streaming.api.watermark.Watermark;
 import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
@@ -78,8 +76,8 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
         this.records = counters.get(Progress.RECORDS);
     }
 
-    /** Flink drops the final watermark of an idle source, so its open windows would be lost when the pipeline is stopped. */
-    static final class Operator extends ProcessOperator<RowData, RowData> {
+    /** Tells the function when its source has been idle. */
+    static final class Operator extends FinalWatermarkOperator<RowData> {
         Operator(Prepare function) {
             super(function);
         }
@@ -89,22 +87,15 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
             ((Prepare) userFunction).wasIdle |= status.isIdle();
             super.processWatermarkStatus(status);
         }
-
-        @Override
-        public void finish() throws Exception {
-            output.emitWatermarkStatus(WatermarkStatus.ACTIVE);
-            output.emitWatermark(Watermark.MAX_WATERMARK);
-            super.finish();
-        }
     }
 
     @Override
     public void initializeState(FunctionInitializationContext context) throws Exception {
         RuntimeContext runtime = getRuntimeContext();
-        TaskIOMetricGroup task = ((InternalOperatorMetricGroup) runtime.getMetricGroup()).getTaskIOMetricGroup();
+
         counters.restore(context, runtime);
         counters.gauge(
-                runtime, Progress.BACK_PRESSURE, () -> new LongMaximum(task.getBackPressuredTimeMsPerSecond() / 10));
+                runtime, Progress.BACK_PRESSURE, () -> new LongMaximum(FlinkPatches.backPressurePercent(runtime)));
         counters.gauge(
                 runtime,
                 Progress.WATERMARK,

@@ -4,11 +4,12 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import meridian.base.Invariant;
+import meridian.server.PatchedLibrary;
 
 /**
  * The file with a replica's term and vote. Ratis 3.3 renames its temporary file even if writing it has failed, so an election on a
@@ -32,16 +33,12 @@ public final class AtomicMetadataFile extends RaftStorageMetadataFileImpl {
         File file = ((RaftStorageImpl) storage).getStorageDir().getMetaFile();
         ((AtomicReference<RaftStorageMetadataFileImpl>) field(field(storage, "metaFile"), "ref"))
                 .set(new AtomicMetadataFile(file, replace));
+        Invariant.check(
+                storage.getMetadataFile() instanceof AtomicMetadataFile, "Ratis ignores the replaced metadata file");
     }
 
     private static Object field(Object owner, String name) {
-        try {
-            Field field = owner.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("This version of Ratis is not supported", e);
-        }
+        return PatchedLibrary.read(PatchedLibrary.field(owner.getClass(), name), owner);
     }
 
     @Override
@@ -54,6 +51,8 @@ public final class AtomicMetadataFile extends RaftStorageMetadataFileImpl {
         if (next.equals(current)) {
             return;
         }
+        Invariant.check(
+                next.getTerm() >= current.getTerm(), "the stored term would decrease from %s to %s", current, next);
         Properties properties = new Properties();
         properties.setProperty("term", Long.toString(next.getTerm()));
         properties.setProperty("votedFor", next.getVotedFor().toString());

@@ -1,4 +1,4 @@
-package meridian.kafka;
+package meridian.kafka.patch;
 
 import java.lang.reflect.Field;
 import java.util.Optional;
@@ -6,6 +6,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import kafka.network.RequestChannel;
+import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.network.BaseRequest;
 import org.apache.kafka.network.Request;
@@ -15,16 +16,22 @@ import org.slf4j.LoggerFactory;
 
 /** Replaces the queue between Kafka's network threads and its request handlers, to see each request before it is handled. */
 @SuppressWarnings("serial") // It is never serialized.
-final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
+public final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(RequestQueue.class);
-    private static final Field QUEUE = KafkaFields.find(RequestChannel.class, "requestQueue");
+    private static final Field QUEUE = PatchedLibrary.field(RequestChannel.class, "requestQueue");
 
     private final RequestChannel channel;
-    private final Optional<SimulatedLinks> links;
+    private final Optional<? extends Interceptor> links;
     private final Consumer<ProduceRequest> beforeProduce;
 
+    /** Sees each request on its network thread, before it is queued. */
+    public interface Interceptor {
+        /** Returns true if it has dropped the request, or will deliver it later. */
+        boolean intercept(Request request, RequestChannel channel, Runnable deliver);
+    }
+
     private RequestQueue(
-            RequestChannel channel, Optional<SimulatedLinks> links, Consumer<ProduceRequest> beforeProduce) {
+            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<ProduceRequest> beforeProduce) {
         super(channel.queueSize());
         this.channel = channel;
         this.links = links;
@@ -32,10 +39,10 @@ final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
     }
 
     /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */
-    static synchronized void install(
-            RequestChannel channel, Optional<SimulatedLinks> links, Consumer<ProduceRequest> beforeProduce) {
-        if (!(KafkaFields.read(QUEUE, channel) instanceof RequestQueue)) {
-            KafkaFields.write(QUEUE, channel, new RequestQueue(channel, links, beforeProduce));
+    public static synchronized void install(
+            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<ProduceRequest> beforeProduce) {
+        if (!(PatchedLibrary.read(QUEUE, channel) instanceof RequestQueue)) {
+            PatchedLibrary.write(QUEUE, channel, new RequestQueue(channel, links, beforeProduce));
         }
     }
 

@@ -1,4 +1,4 @@
-package meridian.zookeeper.process;
+package meridian.zookeeper.process.patch;
 
 import java.io.File;
 import java.io.IOException;
@@ -8,8 +8,8 @@ import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /** ZooKeeper syncs few of its snapshots, so a power loss can leave a server without any. */
-final class SyncedSnapshots extends FileTxnSnapLog {
-    SyncedSnapshots(File folder) throws IOException {
+public final class SyncedSnapshots extends FileTxnSnapLog {
+    public SyncedSnapshots(File folder) throws IOException {
         super(folder, folder);
     }
 

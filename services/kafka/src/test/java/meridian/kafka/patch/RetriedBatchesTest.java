@@ -1,4 +1,4 @@
-package meridian.kafka;
+package meridian.kafka.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

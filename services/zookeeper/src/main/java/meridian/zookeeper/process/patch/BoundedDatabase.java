@@ -1,4 +1,4 @@
-package meridian.zookeeper.process;
+package meridian.zookeeper.process.patch;
 
 import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
@@ -9,13 +9,18 @@ import org.apache.zookeeper.txn.TxnDigest;
 import org.apache.zookeeper.txn.TxnHeader;
 
 /** ZooKeeper keeps its last 500 transactions in memory, also when it replays its log. Large ones would exhaust the heap at each start. */
-final class BoundedDatabase extends ZKDatabase {
-    private static final long RECENT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
+public final class BoundedDatabase extends ZKDatabase {
+    private final long recentBytesMax;
 
     private long uncheckedBytes;
 
-    BoundedDatabase(FileTxnSnapLog log) {
+    public BoundedDatabase(FileTxnSnapLog log) {
+        this(log, Runtime.getRuntime().maxMemory() / 64);
+    }
+
+    BoundedDatabase(FileTxnSnapLog log, long recentBytesMax) {
         super(log);
+        this.recentBytesMax = recentBytesMax;
     }
 
     @Override
@@ -24,7 +29,7 @@ final class BoundedDatabase extends ZKDatabase {
         try {
             super.addCommittedProposal(request);
             uncheckedBytes += request.getSerializeData().length;
-            if (uncheckedBytes > RECENT_BYTES_MAX) {
+            if (uncheckedBytes > recentBytesMax) {
                 uncheckedBytes = 0;
                 trim();
             }
@@ -42,7 +47,7 @@ final class BoundedDatabase extends ZKDatabase {
 
     private void trim() {
         long bytes = committedLog.stream().mapToLong(BoundedDatabase::size).sum();
-        while (bytes > RECENT_BYTES_MAX && committedLog.size() > 1) {
+        while (bytes > recentBytesMax && committedLog.size() > 1) {
             bytes -= size(committedLog.remove());
             minCommittedLog = committedLog.element().getZxid();
         }

@@ -1,4 +1,4 @@
-package meridian.raft;
+package meridian.raft.patch;
 
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +20,7 @@ import org.apache.ratis.server.RaftServer;
  * previously written index. Hence a reply waits here for all earlier appends, and is then checked against the flushed
  * index. Only then is that index correct: it is too high until a pending truncation is done.
  */
-final class DurableAppends {
+public final class DurableAppends {
     private final RaftServer server;
     private final RaftGroupId group;
 
@@ -35,7 +35,7 @@ final class DurableAppends {
     private final AtomicReference<CompletableFuture<?>> deferred =
             new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-    DurableAppends(RaftServer server, RaftGroupId group) {
+    public DurableAppends(RaftServer server, RaftGroupId group) {
         this.server = server;
         this.group = group;
     }
@@ -45,7 +45,7 @@ final class DurableAppends {
      * same loop must deliver. With many groups these waits would cause further elections without end. So such an append is passed to
      * another thread, and later entries follow it there to stay in order.
      */
-    CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request) throws IOException {
+    public CompletableFuture<AppendEntriesReplyProto> take(AppendEntriesRequestProto request) throws IOException {
         DivisionInfo info = server.getDivision(group).getInfo();
         boolean ordered = request.getEntriesCount() > 0;
         if (!info.isCandidate()
@@ -88,7 +88,7 @@ final class DurableAppends {
     }
 
     /** Completes when no accepted append is waiting for the disk. */
-    CompletableFuture<?> written() {
+    public CompletableFuture<?> written() {
         order.lock();
         try {
             return written;

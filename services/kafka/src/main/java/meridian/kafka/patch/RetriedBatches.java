@@ -1,4 +1,4 @@
-package meridian.kafka;
+package meridian.kafka.patch;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.StreamSupport;
 import kafka.server.BrokerServer;
+import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -34,10 +35,10 @@ import scala.jdk.javaapi.OptionConverters;
  * snapshot when it starts and when it truncates its log. It then refuses the retry of an earlier batch as out of order, and the producer
  * writes the messages a second time. So before Kafka handles such a retry, this class reads the missing batch headers from the log.
  */
-final class RetriedBatches {
+public final class RetriedBatches {
     private static final Logger LOG = LoggerFactory.getLogger(RetriedBatches.class);
-    private static final Field LOCK = KafkaFields.find(UnifiedLog.class, "lock");
-    private static final Field BATCHES = KafkaFields.find(ProducerStateEntry.class, "batchMetadata");
+    private static final Field LOCK = PatchedLibrary.field(UnifiedLog.class, "lock");
+    private static final Field BATCHES = PatchedLibrary.field(ProducerStateEntry.class, "batchMetadata");
 
     /** A search gives up after about this many batches of other producers. Appends to the partition wait for it. */
     private static final int HEADERS_MAX = 100_000;
@@ -49,7 +50,7 @@ final class RetriedBatches {
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     /** Called on the thread that is about to handle the request. */
-    void prepare(ProduceRequest request, BrokerServer broker) {
+    public void prepare(ProduceRequest request, BrokerServer broker) {
         for (ProduceRequestData.TopicProduceData topic : request.data().topicData()) {
             String name = broker.metadataCache().getTopicName(topic.topicId()).orElse(topic.name());
             for (ProduceRequestData.PartitionProduceData partition : topic.partitionData()) {
@@ -74,7 +75,7 @@ final class RetriedBatches {
         if (batch.sizeInBytes() < DefaultRecordBatch.RECORD_BATCH_OVERHEAD || !batch.hasProducerId()) {
             return;
         }
-        Object lock = KafkaFields.read(LOCK, log);
+        Object lock = PatchedLibrary.read(LOCK, log);
         synchronized (lock) {
             log.producerStateManager()
                     .lastEntry(batch.producerId())
@@ -84,7 +85,7 @@ final class RetriedBatches {
     }
 
     private static boolean mayBeForgotten(RecordBatch batch, ProducerStateEntry producer) {
-        Deque<BatchMetadata> known = KafkaFields.read(BATCHES, producer);
+        Deque<BatchMetadata> known = PatchedLibrary.read(BATCHES, producer);
         return !known.isEmpty()
                 && known.size() < ProducerStateEntry.NUM_BATCHES_TO_RETAIN
                 && batch.producerEpoch() == producer.producerEpoch()
@@ -94,7 +95,7 @@ final class RetriedBatches {
 
     /** Searches backwards from the oldest batch that the broker knows. */
     private static void reload(UnifiedLog log, ProducerStateEntry producer) {
-        Deque<BatchMetadata> known = KafkaFields.read(BATCHES, producer);
+        Deque<BatchMetadata> known = PatchedLibrary.read(BATCHES, producer);
         try {
             long end = known.getFirst().firstOffset();
             for (int read = 0;

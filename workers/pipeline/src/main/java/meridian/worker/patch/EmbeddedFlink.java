@@ -1,4 +1,4 @@
-package meridian.worker.engine;
+package meridian.worker.patch;
 
 import java.util.ArrayList;
 import java.util.List;

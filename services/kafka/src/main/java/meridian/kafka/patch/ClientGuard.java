@@ -1,4 +1,4 @@
-package meridian.kafka.security;
+package meridian.kafka.patch;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -14,7 +14,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.access.Caller;
-import meridian.kafka.KafkaFields;
+import meridian.kafka.security.BrokerContext;
+import meridian.kafka.security.RoleAuthorizer;
+import meridian.server.PatchedLibrary;
 import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.network.Authenticator;
 import org.apache.kafka.common.network.ChannelBuilder;
@@ -40,9 +42,9 @@ public final class ClientGuard {
     /** What an incomplete request must grow by between two checks, while request memory is scarce. */
     private static final int PROGRESS_BYTES_MIN = 256 << 10;
 
-    private static final Field CHANNEL_BUILDER = KafkaFields.find(Selector.class, "channelBuilder");
-    private static final Field TRANSPORT = KafkaFields.find(KafkaChannel.class, "transportLayer");
-    private static final Field AUTHENTICATORS = KafkaFields.find(KafkaChannel.class, "authenticatorCreator");
+    private static final Field CHANNEL_BUILDER = PatchedLibrary.field(Selector.class, "channelBuilder");
+    private static final Field TRANSPORT = PatchedLibrary.field(KafkaChannel.class, "transportLayer");
+    private static final Field AUTHENTICATORS = PatchedLibrary.field(KafkaChannel.class, "authenticatorCreator");
 
     /** The connection whose SASL exchange the network thread is in. */
     private static final ScopedValue<Connection> AUTHENTICATING = ScopedValue.newInstance();
@@ -57,11 +59,11 @@ public final class ClientGuard {
 
     /** To be called before the selector's thread starts. */
     public void install(Selector selector) {
-        KafkaFields.write(CHANNEL_BUILDER, selector, new Builder(KafkaFields.read(CHANNEL_BUILDER, selector)));
+        PatchedLibrary.write(CHANNEL_BUILDER, selector, new Builder(PatchedLibrary.read(CHANNEL_BUILDER, selector)));
     }
 
     /** Checks the password or token of the connection that this thread is authenticating. */
-    static boolean login(String name, String secret) {
+    public static boolean login(String name, String secret) {
         return AUTHENTICATING.get().login(name, secret);
     }
 
@@ -140,8 +142,8 @@ public final class ClientGuard {
         Connection(KafkaChannel built, SocketChannel socket, int receiveBytesMax, MemoryPool pool) {
             this.socket = socket;
             this.pool = pool;
-            TransportLayer transport = KafkaFields.read(TRANSPORT, built);
-            Supplier<Authenticator> authenticators = KafkaFields.read(AUTHENTICATORS, built);
+            TransportLayer transport = PatchedLibrary.read(TRANSPORT, built);
+            Supplier<Authenticator> authenticators = PatchedLibrary.read(AUTHENTICATORS, built);
             this.channel =
                     new KafkaChannel(
                             built.id(),

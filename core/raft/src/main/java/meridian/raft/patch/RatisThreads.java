@@ -1,4 +1,4 @@
-package meridian.raft;
+package meridian.raft.patch;
 
 import meridian.server.Tasks;
 import org.slf4j.Logger;
@@ -8,8 +8,8 @@ import org.slf4j.LoggerFactory;
  * The group of Ratis' threads. Ratis closes its log without waiting for the leader's event thread, which may then fail to read the
  * log. That is no error, and must not stop the node as their other exceptions do.
  */
-final class RatisThreads extends ThreadGroup {
-    static final RatisThreads GROUP = new RatisThreads();
+public final class RatisThreads extends ThreadGroup {
+    public static final RatisThreads GROUP = new RatisThreads();
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisThreads.class);
 
@@ -27,7 +27,7 @@ final class RatisThreads extends ThreadGroup {
     }
 
     /** Ratis gives the stack of the close as the cause, in a class that is not public. */
-    static boolean isAfterClose(Throwable error) {
+    public static boolean isAfterClose(Throwable error) {
         return error.getCause() != null
                 && error.getCause().getClass().getSimpleName().equals("CloseTrace");
     }
