@@ -41,9 +41,12 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Carries Ratis' own messages over the transport, both ways. */
 final class NodeRpc implements RaftServerRpc {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeRpc.class);
     private static final int CONTROL_THREADS = 2;
 
     private final RpcType type;
@@ -126,7 +129,14 @@ final class NodeRpc implements RaftServerRpc {
     /** Withholds a reply until this node's promise has expired: on a voter for its vote, on a candidate for its vote for itself. */
     private CompletableFuture<byte[]> afterPromise(RequestVoteRequestProto request, byte[] reply) {
         Duration delay = request.getPreVote() ? Duration.ZERO : lease.voteDelay();
-        return delay.isZero() ? CompletableFuture.completedFuture(reply) : controlled(delay, () -> reply);
+        if (delay.isZero()) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        LOG.info(
+                "Delaying a vote in term {} by {} ms, since the last leader may hold a read lease",
+                request.getCandidateTerm(),
+                delay.toMillis());
+        return controlled(delay, () -> reply);
     }
 
     /**

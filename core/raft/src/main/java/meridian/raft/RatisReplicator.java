@@ -366,6 +366,9 @@ public final class RatisReplicator implements Replicator {
     /** Lets the voters' promises expire first, while writes continue. During the transfer writes would wait for that. */
     private CompletableFuture<Outcome<NodeId>> transferFromHere(NodeId target) {
         long wait = lease.suspend().toNanos();
+        if (wait > 0) {
+            LOG.info("The leadership moves to {} when the promises for its read lease have expired", target);
+        }
         Executor afterExpiry = wait == 0
                 ? Runnable::run
                 : CompletableFuture.delayedExecutor(wait, TimeUnit.NANOSECONDS, Tasks.VIRTUAL);

@@ -5,12 +5,56 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import meridian.base.Disk;
+import meridian.base.Invariant;
 import meridian.base.Ticker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's state of read leases (decision 56). A voter promises the leader that no vote of its own takes effect for {@link #PROMISE}.
- * With the promises of a majority, the leader knows for {@link #VALIDITY} that there is no later leader.
+ * Lets a Raft leader serve linearizable reads without asking other members. Each member of a group has one instance, for its roles as voter
+ * and as leader. Leases are off unless a space enables them (decision 56).
+ *
+ * <p>A leader may read from its commit index only if no later leader exists. Without a lease, {@link LeaderCheck} asks a majority to confirm
+ * that after each read arrives. With leases, the same round also rules out a later leader for a short time to come:
+ *
+ * <ol>
+ *   <li>The leader notes the time <i>before</i> it sends the round ({@link #request}).
+ *   <li>A voter that knows no later term makes a <i>promise</i>: no vote of its own takes effect for the next 750 ms ({@link #promise}).
+ *   <li>With the promises of a majority the leader holds the <i>lease</i>, until 675 ms after the time that it noted ({@link #granted}). It
+ *       counts itself without a promise, since a vote of its own would end its term, and so its lease.
+ *   <li>Each read checks the lease ({@link #isHeld}), and renews it in the background if the last request is 150 ms old. A read that finds
+ *       no lease waits for a round, as it would without leases.
+ * </ol>
+ *
+ * <pre>
+ * leader:  no lease --a majority promises--> held --expiry, new term, new members, suspended, disabled--> no lease
+ * voter:   free --promise, or a start with the marker file--> bound --750 ms without a promise--> free
+ * </pre>
+ *
+ * <p>A bound voter delays votes instead of refusing them. Ratis handles the vote request at once, which raises the voter's term and so
+ * prevents further promises to the old leader. {@link NodeRpc} then withholds the reply for {@link #voteDelay}. A bound candidate withholds
+ * the replies that it receives, which delays its vote for itself. So no kind of election needs a rule of its own.
+ *
+ * <h2>Invariants</h2>
+ *
+ * <ul>
+ *   <li>No later leader is elected while a lease is held. Its majority would include the holder, or a voter whose promise began after the
+ *       lease and lasts longer.
+ *   <li>A lease belongs to one term and one membership. A majority of other members need not include a voter that has promised.
+ *   <li>A concurrent vote either prevents a promise or is delayed by it, because the promise reads the term under this object's lock.
+ *   <li>A marker file is on the voter's disk from before its first promise until its last one has expired.
+ * </ul>
+ *
+ * <h2>Failures</h2>
+ *
+ * <ul>
+ *   <li><b>The leader crashes, is cut off, or its process is paused:</b> its lease expires before the promises do. The election waits for
+ *       them, at most 750 ms. Before a planned transfer the leader waits instead, while it still serves writes ({@link #suspend}).
+ *   <li><b>A reply is late:</b> less of the lease remains, since it counts from the request.
+ *   <li><b>A voter restarts:</b> it has forgotten when it promised. If it finds the marker file, it treats its start as a promise.
+ *   <li><b>Members disagree on the setting:</b> a voter that has it off confirms the term without a promise, and keeps its earlier ones.
+ *   <li><b>Clocks are wrong:</b> wall clocks are not used. But a read can be stale if the leader's monotonic clock runs more than 10 %
+ *       slower than a voter's, or stops because its machine is suspended. Writes never depend on a lease.
+ * </ul>
  */
 final class ReadLease {
     /** The default minimum election timeout. Not a setting: all members must agree on it, also across restarts and versions. */
@@ -30,7 +74,7 @@ final class ReadLease {
     /** Exists while a promise may be in effect, so that only groups with leases delay votes after a start. */
     private final Path marker;
 
-    /** Belongs to the caller of {@link #setEnabled}. */
+    /** Whether the marker exists. Only {@link #setEnabled} changes it, and only while leases are disabled. */
     private boolean marked;
 
     private boolean enabled;
@@ -69,6 +113,7 @@ final class ReadLease {
         if (!enabled || ownTerm.getAsLong() > term) {
             return false;
         }
+        Invariant.check(marked, "a restart would forget this promise");
         promisedAt = ticker.nanos();
         return true;
     }
@@ -89,6 +134,7 @@ final class ReadLease {
 
     /** A majority has promised. The leader counts without a promise, since its own vote ends its term. */
     synchronized void granted(Request request) {
+        Invariant.check(!ticker.since(request.sentAt).isNegative(), "a lease would begin after its promises");
         if (isActive()) {
             held = request;
         }
@@ -114,6 +160,7 @@ final class ReadLease {
     }
 
     synchronized void resume() {
+        Invariant.check(suspensions > 0, "leases were resumed more often than suspended");
         suspensions--;
     }
 

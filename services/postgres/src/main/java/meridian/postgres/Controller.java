@@ -36,6 +36,10 @@ final class Controller {
     private final Cluster cluster;
     private final Ticker ticker;
     private final Map<String, Timers> timers = new HashMap<>();
+
+    /** The last logged reason for each database, so that a wait is logged once. */
+    private final Map<String, String> reasons = new HashMap<>();
+
     private final Job failover;
     private long term;
     private Versions versions = new Versions(Set.of(), Map.of(), 0);
@@ -78,7 +82,9 @@ final class Controller {
     private List<Database> coordinate() {
         List<Database> databases = host.catalog().all();
         Map<String, Map<String, InstanceStatus>> survey = host.peers().survey(databases);
-        timers.keySet().retainAll(databases.stream().map(Database::id).toList());
+        List<String> ids = databases.stream().map(Database::id).toList();
+        timers.keySet().retainAll(ids);
+        reasons.keySet().retainAll(ids);
         return databases.stream()
                 .map(database -> coordinate(database, survey.getOrDefault(database.id(), Map.of())))
                 .toList();
@@ -92,14 +98,17 @@ final class Controller {
                 .filter(restart -> restart.appliesTo(database.topology(), now))
                 .isPresent();
         if (new Health(database, statuses).awaitsPrimaryAfterRestart(planned)) {
+            explain(database, "waiting for the last primary to restart");
             return database;
         }
         Map<String, Report> reports = new TreeMap<>();
         statuses.forEach((node, status) -> reports.put(node, status.report()));
         Topology before = database.topology();
-        Topology after = new Coordinator(
+        Coordinator.Decision decision = new Coordinator(
                         before, database.spec().home(), database.spec().survival(), database.nodes(), reports)
                 .next(expired(database, reports));
+        explain(database, decision.reason());
+        Topology after = decision.topology();
         if (!after.equals(before) && host.catalog().replace(database, database.with(after))) {
             LOG.info(
                     "Database {} has epoch {}, primary {} and a quorum of {} in {}{}",
@@ -111,6 +120,12 @@ final class Controller {
                     after.successor().isEmpty() ? "" : "; switching over to " + after.successor());
         }
         return database.with(after);
+    }
+
+    private void explain(Database database, String reason) {
+        if (!reason.equals(reasons.put(database.id(), reason))) {
+            LOG.info("Database {}: {}", database.name(), reason);
+        }
     }
 
     private Set<Coordinator.Timeout> expired(Database database, Map<String, Report> reports) {

@@ -121,7 +121,9 @@ final class FailoverRun implements Scenario.Run {
             Quorum all = new Quorum(seen.recorded().voters(), servers.size());
             seen = new Topology(seen.epoch(), false, seen.lastPrimary(), "", seen.target(), all, seen.version());
         }
-        Topology next = new Coordinator(seen, "eu", Survival.REGION, nodes, reports).next(expired);
+        Topology next = new Coordinator(seen, "eu", Survival.REGION, nodes, reports)
+                .next(expired)
+                .topology();
         return bug == FailoverScenarios.Bug.NO_COVERING_QUORUM ? next.withTargetRecorded() : next;
     }
 

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import meridian.base.Invariant;
 import meridian.base.Urgency;
 import meridian.store.Freshness;
 import meridian.store.Operation;
@@ -29,18 +30,75 @@ import meridian.store.state.ShardState;
 import meridian.store.state.TransactionCheck;
 import meridian.store.state.TransactionId;
 import meridian.store.state.Vote;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * One attempt of a transaction in a sharded space. Across groups it is a two-phase commit: prepare in all but the anchor, decide in the
- * anchor, resolve in the others, forget. If this node fails, {@link Recovery} finishes it.
+ * Runs one attempt of a transaction in a sharded space. Within one Raft group that is a single request. Across groups it is a two-phase
+ * commit, which makes the transaction atomic and strictly serializable.
+ *
+ * <p>The coordinator runs on the node that received the request, and stores nothing. {@link Plan} gives each group its part of the
+ * transaction, and makes one group the <i>anchor</i>; the others are <i>participants</i>. Each step below is a {@link ShardCommand} in one
+ * group's log, which {@code ShardRunner} executes. So it survives the loss of that group's leader, and a resent command is applied once.
+ *
+ * <ol>
+ *   <li><b>Prepare</b>, in all participants at once. Each locks its keys, shared for reads and exclusive for writes, and stores its part.
+ *       Its vote has the results of its comparisons and of every check that could refuse the part.
+ *   <li><b>Decide</b>, in the anchor, once all have voted. It combines the votes with its own comparisons to choose the branches, chooses
+ *       the revision, executes its part, and records that <i>decision</i>. <b>This entry is the commit point.</b> The anchor takes no locks.
+ *       A false comparison is no abort: the transaction commits its other branch.
+ *   <li><b>Resolve</b>, in each participant. It executes the stored part at the decided revision, or discards it after an abort, and
+ *       unlocks. The client of a write waits only for the participants whose results it needs. That is safe, because readers wait for the
+ *       exclusive locks of the others.
+ *   <li><b>Forget</b>, in the anchor, once all participants have resolved. It deletes the decision.
+ * </ol>
+ *
+ * <pre>
+ * participant:  no lock --Prepare--> locked --Resolve--> no lock
+ * anchor:       undecided --Decide--> decided --Forget--> no record
+ *               undecided --Recover--> fenced
+ * </pre>
+ *
+ * <h2>Invariants</h2>
+ *
+ * <ul>
+ *   <li>A participant cannot refuse a commit, and drops its locks without one only if the anchor can no longer decide.
+ *   <li>No two locks of a group conflict, so a vote is still true when its part is executed.
+ *   <li>All parts have one revision, which is greater than that of each participant when it prepared.
+ *   <li>A decision is kept until every participant has executed it.
+ *   <li>Only an open shard takes locks. An unsharded space must be the anchor, and a split waits for the locks before it seals a shard.
+ * </ul>
+ *
+ * <h2>Conflicts</h2>
+ *
+ * A request's <i>age</i> is the time of its first attempt. If it meets only younger holders, it keeps its other locks and repeats the
+ * command. Otherwise it aborts, and {@link Call} starts a new attempt with the same age. This rule, wait-die, prevents deadlocks. A refused
+ * request also leaves a <i>claim</i> on the keys, which keeps younger ones from locking them, so that it does not starve.
+ *
+ * <h2>Failures</h2>
+ *
+ * <ul>
+ *   <li><b>A Prepare fails, or Decide is known not to be applied:</b> the coordinator resolves the participants with an abort.
+ *   <li><b>The outcome of Decide is unknown:</b> it may still commit, so the locks stay, and the client of a write is told "unknown".
+ *   <li><b>The coordinator is gone, or has left locks:</b> {@link Recovery} on the participant's leader sends <b>Recover</b> to the anchor,
+ *       and resolves as it answers. An anchor without a decision raises its <i>fence</i> to the attempt's time, and from then on refuses
+ *       each Decide whose time is not later. That one number replaces all records of aborts; other attempts that it hits are retried.
+ *       Recovery on the anchor's leader resolves and forgets the decisions that are left.
+ *   <li><b>The anchor has no majority:</b> the keys stay locked until it has one.
+ *   <li><b>A clock or a timeout is wrong:</b> attempts are aborted needlessly, or have the wrong priority. Safety depends on neither.
+ * </ul>
  */
 final class Coordinator {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
+
     private final Call call;
     private final Router router;
     private final Plan plan;
     private final Map<GroupClient, Part> parts = new LinkedHashMap<>(4);
     private final Map<RangeQuery, Result.Read> reads = new HashMap<>(0);
     private long readBytes;
+
+    /** Once a command has failed, the attempt will abort, and its other commands stop waiting for locks. */
     private volatile boolean doomed;
 
     Coordinator(Call call, Plan plan) {
@@ -74,7 +132,7 @@ final class Coordinator {
                 : RequestCheck.invalidPut(part, call.caller, outboxRefusal).map(Replies::invalid);
     }
 
-    /** In turn, so that their total size is bounded. */
+    /** Runs the reads one after the other, so that their total size is bounded. */
     private CompletableFuture<Reply<Boolean>> read(
             List<RangeQuery> queries, BiFunction<RangeReads, RangeQuery, CompletableFuture<Reply<Result.Read>>> read) {
         CompletableFuture<Reply<Boolean>> all = Replies.done(true, Reply.Header.NONE);
@@ -109,6 +167,11 @@ final class Coordinator {
     private CompletableFuture<Reply<TransactionResult>> acrossGroups() {
         GroupClient anchor = plan.anchor();
         Part own = Objects.requireNonNull(parts.remove(anchor));
+        plan.groups()
+                .forEach((group, space) -> Invariant.check(
+                        space.sharded() || !parts.containsKey(group),
+                        "the unsharded group %d would hold locks",
+                        group.number));
         TransactionId id = new TransactionId(router.randomness.nextLong(), router.now(), anchor.number);
         List<Integer> participants =
                 parts.keySet().stream().map(group -> group.number).toList();
@@ -126,10 +189,12 @@ final class Coordinator {
                 })
                 .thenCompose(decision -> switch (decision) {
                     case Reply.Done<Decided> done -> commit(id, anchor, participants, done);
-                    // It may still commit, so the locks are left to recovery.
-                    case Reply.Unknown<Decided> _ ->
-                        Replies.of(plan.readOnly ? Replies.idempotent(decision.failure()) : decision.failure());
+                    case Reply.Unknown<Decided> _ -> {
+                        LOG.debug("Leaving the locks of {} to recovery, since it may still commit: {}", id, decision);
+                        yield Replies.of(plan.readOnly ? Replies.idempotent(decision.failure()) : decision.failure());
+                    }
                     default -> {
+                        LOG.debug("Aborting {}: {}", id, decision);
                         abort(id, votes);
                         yield Replies.of(decision.failure());
                     }

@@ -17,9 +17,12 @@ import meridian.store.state.ShardCommand;
 import meridian.store.state.ShardCommand.Commit;
 import meridian.store.state.ShardState;
 import meridian.store.state.TransactionId;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finishes the transactions that their coordinators have left in one group. Acting too early only aborts an attempt. */
 public final class Recovery {
+    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final Duration CLAIM_TIMEOUT = Duration.ofMillis(500);
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
     private static final Duration STALLED = Duration.ofSeconds(5);
@@ -44,8 +47,18 @@ public final class Recovery {
         ShardState shard = state.get();
         Map<Object, Tracked> next = new HashMap<>();
         shard.locks().keySet().forEach(id -> track(next, id, TIMEOUT, () -> recover(id)));
+        boolean wasStalled = stalled;
         stalled = next.values().stream()
                 .anyMatch(lock -> router.ticker.since(lock.since).compareTo(STALLED) > 0);
+        if (stalled && !wasStalled) {
+            LOG.info(
+                    "Group {} keeps keys locked until it learns the decisions of the anchor groups {}",
+                    group,
+                    shard.locks().keySet().stream()
+                            .map(TransactionId::anchor)
+                            .distinct()
+                            .toList());
+        }
         shard.decisions()
                 .forEach((id, decision) -> track(
                         next,
@@ -78,11 +91,16 @@ public final class Recovery {
         CompletableFuture<Reply<Optional<Commit>>> decision = router.client(id.anchor())
                 .submit(new ShardCommand.Recover(id), Urgency.AT_ONCE)
                 .thenApply(Recovery::emptyIfRetired);
-        return Replies.then(
-                decision,
-                done -> (done.value().isPresent() ? afterTimeout() : CompletableFuture.completedFuture(true))
-                        .thenCompose(_ -> router.client(group)
-                                .submit(new ShardCommand.Resolve(id, done.value()), Urgency.AT_ONCE)));
+        return Replies.then(decision, done -> {
+            LOG.debug(
+                    "Group {} resolves the overdue {}: its anchor has {} it",
+                    group,
+                    id,
+                    done.value().isPresent() ? "committed" : "fenced");
+            return (done.value().isPresent() ? afterTimeout() : CompletableFuture.completedFuture(true))
+                    .thenCompose(_ ->
+                            router.client(group).submit(new ShardCommand.Resolve(id, done.value()), Urgency.AT_ONCE));
+        });
     }
 
     /**

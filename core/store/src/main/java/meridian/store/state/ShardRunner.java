@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Invariant;
 import meridian.base.Limit;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -121,6 +122,7 @@ final class ShardRunner {
 
     /** Makes all checks that the part can fail, because a commit cannot be refused. */
     private Reply<Vote> prepare(ShardCommand.Prepare command) {
+        Invariant.check(!shard.isSealed(), "a sealed shard would take a lock");
         Part part = command.part();
         return unless(admit(command.age(), part, true), () -> {
             Vote vote = new TransactionRunner(overlay, ResponseLimit.ofEntry()).vote(part.transaction());
@@ -157,6 +159,7 @@ final class ShardRunner {
             Vote all = Vote.combine(List.of(command.others(), runner.compare(transaction)));
             overlay.begin(Math.max(overlay.writing(), command.after() + 1));
             Commit commit = new Commit(overlay.writing(), all.succeeded(transaction.tree()));
+            Invariant.check(commit.revision() > command.after(), "a commit would precede one of its prepares");
             return unless(runner.refusal(transaction, commit.succeeded(), all.refusals()), () -> {
                 shard.decisions.put(command.id(), new ShardState.Decision(commit, command.participants()));
                 return done(new ShardCommand.Decided(commit, perform(transaction, commit)));
@@ -168,6 +171,10 @@ final class ShardRunner {
         return shard.locks
                 .remove(command.id())
                 .flatMap(lock -> command.commit().map(commit -> {
+                    Invariant.check(
+                            shard.now().locks().values().stream()
+                                    .noneMatch(other -> other.keys().conflicts(lock.keys())),
+                            "another transaction has locked the keys of a commit");
                     overlay.reserveForResults(lock.reservedBytes());
                     overlay.beginAt(commit.revision());
                     return perform(lock.part().transaction(), commit);

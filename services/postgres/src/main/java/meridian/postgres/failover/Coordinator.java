@@ -7,12 +7,60 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import meridian.base.Invariant;
 import meridian.cluster.Survival;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the next topology of a database, which must be stored on the condition that the given one is still current.
- * Reports may be arbitrarily old, and the timeouts arbitrarily wrong: they decide when something happens, never whether it is safe.
+ * Decides which replica of a PostgreSQL database is the primary, so that a failover loses no acknowledged commit.
+ *
+ * <p>The store holds one {@link Topology} for each database. The {@code Controller} on the store's leader collects a {@link Report} from each
+ * node, calls this pure function, and stores the result on the condition that the topology is unchanged. Each node reads the topology and
+ * executes the {@link Step} that follows from it. Reports may be arbitrarily old, and timeouts arbitrarily wrong: they decide when something
+ * happens, never whether it is safe.
+ *
+ * <p>The primary acknowledges a commit when a {@link Quorum} of the <i>voters</i>, itself included, has flushed it. A voter is a data
+ * directory, not a node. An <i>epoch</i> is the term of one primary, which writes the WAL timeline of that number. So WAL positions compare
+ * as in Raft: by timeline, then by offset.
+ *
+ * <pre>
+ * elected in epoch N --primary failed--> electing in epoch N+1 --enough voters fenced--> elected in epoch N+1
+ * </pre>
+ *
+ * <ol>
+ *   <li><b>Raise the epoch</b> if the primary's node reports that it has stopped, or if it is silent past the timeout and no quorum follows
+ *       it. This waits until enough replicas respond to finish the election, since it may stop a primary that still works.
+ *   <li><b>Fence.</b> A node that sees the new epoch stops its primary, or disconnects its standby. It then reports its position, which
+ *       can no longer grow.
+ *   <li><b>Elect</b> the fenced voter with the greatest position, once the fenced ones include the last primary or a member of every
+ *       quorum. In both cases one of them has all acknowledged commits, and the old primary cannot acknowledge any that they lack.
+ *   <li><b>Promote and join.</b> The winner begins its timeline. Each other replica follows once its WAL is a prefix of the winner's; if it
+ *       has diverged, it is rewound or copied first.
+ * </ol>
+ *
+ * <p>A <i>switchover</i> names a successor. The primary then shuts down cleanly, and the same steps follow; the successor wins only a tie.
+ *
+ * <p>The quorum changes in two steps, because the primary learns of a change late. The new quorum first becomes the <i>target</i>, and the
+ * <i>recorded</i> quorum, which elections use, is widened to cover both. It is narrowed to the target when the primary confirms that it uses
+ * the target, and that a quorum of it has all earlier commits.
+ *
+ * <h2>Invariants</h2>
+ *
+ * <ul>
+ *   <li>Each acknowledged commit is on a recorded quorum, which covers every quorum that a primary may still use.
+ *   <li>An epoch has at most one primary, which was fenced when it was elected, and is promoted at most once.
+ *   <li>A node never acts on an earlier epoch than it has reported. A server dies with its node, and starts only as a standby and after a
+ *       linearizable read of the topology.
+ * </ul>
+ *
+ * <h2>Failures</h2>
+ *
+ * <ul>
+ *   <li><b>The primary is cut off or paused:</b> it may keep running, but its commits wait forever, since each quorum has a fenced voter.
+ *   <li><b>The primary restarts:</b> it has used up its epoch, and can be elected again in the next one.
+ *   <li><b>A node loses its disk:</b> its new copy has another id, and becomes a voter only when it has caught up.
+ *   <li><b>Too few voters respond:</b> the database waits for them. Only an operator can accept a loss ({@link Topology#forcedTo}).
+ *   <li><b>The controller fails:</b> the store's next leader continues from the topology. Without a leader there is no failover.
+ * </ul>
  *
  * @param nodes where replicas should be
  * @param reports of the nodes that have responded
@@ -26,7 +74,42 @@ public record Coordinator(
         FAILBACK
     }
 
-    public Topology next(Set<Timeout> expired) {
+    /** The next topology, which is the current one if there is nothing to do yet, and the reason for the log. */
+    public record Decision(Topology topology, String reason) {}
+
+    public Decision next(Set<Timeout> expired) {
+        Decision decision = decide(expired);
+        if (!decision.topology.equals(topology)) {
+            checkTransition(decision.topology);
+        }
+        return decision;
+    }
+
+    private void checkTransition(Topology next) {
+        Invariant.check(next.recorded().covers(next.target()), "elections would ignore the target of %s", next);
+        if (next.epoch() != topology.epoch()) {
+            Invariant.check(next.epoch() > topology.epoch() && !next.elected(), "%s skips the election", next);
+        } else if (topology.elected()) {
+            Invariant.check(next.primary().equals(topology.primary()), "%s replaces the primary of its epoch", next);
+        } else {
+            Invariant.check(
+                    reportOf(next.primary().orElseThrow()).is(Report.Role.FENCED, next),
+                    "the primary of %s is not fenced",
+                    next);
+        }
+        Invariant.check(
+                topology.isNew()
+                        || next.recorded().covers(topology.recorded())
+                        || reportOf(next.primary().orElseThrow()).confirmed() == next.version(),
+                "%s drops a quorum that the primary may still use",
+                next);
+    }
+
+    private Decision unchanged(String reason) {
+        return new Decision(topology, reason);
+    }
+
+    private Decision decide(Set<Timeout> expired) {
         if (!topology.elected()) {
             return elect(expired.contains(Timeout.PRIMARY));
         }
@@ -35,18 +118,23 @@ public record Coordinator(
         if (report != null && report.is(Report.Role.PRIMARY, topology)) {
             return reconfigure(primary, report, expired.contains(Timeout.FAILBACK));
         }
-        // A failover that cannot finish would only stop a primary that may still work.
-        return hasFailed(report, expired.contains(Timeout.PRIMARY)) && topology.isDecidedBy(replicas(_ -> true))
-                ? topology.withNextEpoch()
-                : topology;
+        if (report != null) {
+            return report.is(Report.Role.FENCED, topology) && Step.isPromotable(topology, report.position())
+                    ? unchanged("waiting for the primary's promotion")
+                    : failOver("the primary has stopped");
+        }
+        if (!expired.contains(Timeout.PRIMARY)) {
+            return unchanged("the primary does not report; waiting for the failover timeout");
+        }
+        return !connectedStandbys().isEmpty() && topology.target().isMetBy(connectedStandbys())
+                ? unchanged("the primary does not report, but a quorum still follows it")
+                : failOver("the primary does not report, and no quorum follows it");
     }
 
-    private boolean hasFailed(@Nullable Report primary, boolean overdue) {
-        if (primary == null) {
-            return overdue
-                    && (connectedStandbys().isEmpty() || !topology.target().isMetBy(connectedStandbys()));
-        }
-        return !primary.is(Report.Role.FENCED, topology) || !Step.isPromotable(topology, primary.position());
+    private Decision failOver(String cause) {
+        return topology.isDecidedBy(replicas(_ -> true))
+                ? new Decision(topology.withNextEpoch(), cause + "; fencing the replicas")
+                : unchanged(cause + "; too few voters respond for a failover");
     }
 
     private List<String> connectedStandbys() {
@@ -55,7 +143,7 @@ public record Coordinator(
                 .toList();
     }
 
-    private Topology elect(boolean overdue) {
+    private Decision elect(boolean overdue) {
         List<Replica> fenced =
                 replicas(report -> report.is(Report.Role.FENCED, topology)
                                 && report.position().isKnown())
@@ -68,8 +156,12 @@ public record Coordinator(
         boolean awaitsSuccessor = !overdue
                 && reports.containsKey(topology.successor())
                 && fenced.stream().map(Replica::node).noneMatch(topology.successor()::equals);
-        if (awaitsSuccessor || !topology.isDecidedBy(fenced)) {
-            return topology;
+        if (awaitsSuccessor) {
+            return unchanged("waiting for the successor to be fenced");
+        }
+        List<String> candidates = fenced.stream().map(Replica::node).toList();
+        if (!topology.isDecidedBy(fenced)) {
+            return unchanged("waiting for more voters to be fenced than " + candidates);
         }
         Replica best = fenced.stream()
                 .max(Comparator.<Replica, Position>comparing(
@@ -79,7 +171,7 @@ public record Coordinator(
                         .thenComparing(replica -> replica.equals(topology.lastPrimary()))
                         .thenComparingInt(this::suitability))
                 .orElseThrow();
-        return topology.withPrimary(best, goal());
+        return new Decision(topology.withPrimary(best, goal()), best.node() + " has the newest WAL of " + candidates);
     }
 
     /** A database from a single node commits alone only until it has its first standby, and not again when standbys lose their data. */
@@ -103,16 +195,18 @@ public record Coordinator(
         return nodes.contains(replica.node());
     }
 
-    private Topology reconfigure(Replica primary, Report report, boolean failback) {
+    private Decision reconfigure(Replica primary, Report report, boolean failback) {
         List<Replica> caughtUp = replicas(_ -> true).stream()
                 .filter(replica -> isPlaced(replica) && report.caughtUp().contains(replica.id()))
                 .toList();
         Quorum wanted = wantedQuorum(primary, caughtUp);
         if (!wanted.equals(topology.target())) {
-            return topology.withTarget(wanted);
+            return new Decision(topology.withTarget(wanted), "the voters or the survival goal have changed");
         }
         if (topology.isChangingQuorum()) {
-            return report.confirmed() == topology.version() ? topology.withTargetRecorded() : topology;
+            return report.confirmed() == topology.version()
+                    ? new Decision(topology.withTargetRecorded(), "the primary has confirmed the new quorum")
+                    : unchanged("waiting for the primary to confirm the new quorum");
         }
         return caughtUp.stream()
                 .filter(_ -> topology.successor().isEmpty()
@@ -120,8 +214,12 @@ public record Coordinator(
                 .filter(replica -> suitability(replica) > suitability(primary))
                 .filter(replica -> reportOf(replica).hasSlotsOf(report))
                 .max(Comparator.comparingInt(this::suitability))
-                .map(replica -> topology.withSuccessor(replica.node()))
-                .orElse(topology);
+                .map(replica -> new Decision(
+                        topology.withSuccessor(replica.node()),
+                        isPlaced(primary)
+                                ? "a standby in the home region has caught up"
+                                : "the primary has to leave its node"))
+                .orElse(unchanged("the primary is running"));
     }
 
     /** A standby gets a vote when it has caught up. It keeps it until its data is lost, or its replacement votes. */

@@ -40,7 +40,12 @@ public record Quorum(List<Replica> voters, int size) {
                         });
     }
 
-    /** Has the quorums of both among its own. */
+    /** Returns whether each quorum of the other is also one of this. */
+    boolean covers(Quorum other) {
+        return size <= other.size && voters.containsAll(other.voters);
+    }
+
+    /** Returns a quorum that covers both. */
     Quorum covering(Quorum other) {
         return new Quorum(Stream.concat(voters.stream(), other.voters.stream()).toList(), Math.min(size, other.size));
     }

@@ -24,6 +24,10 @@ class CoordinatorTest {
     private static final Topology ELECTING = RUNNING.withNextEpoch();
 
     private static Topology next(Topology topology, Report... reports) {
+        return decide(topology, reports).topology();
+    }
+
+    private static Coordinator.Decision decide(Topology topology, Report... reports) {
         Map<String, Report> byNode = Stream.of(reports)
                 .collect(Collectors.toMap(
                         each -> Objects.requireNonNull(each.replica()).node(), each -> each));
@@ -74,8 +78,11 @@ class CoordinatorTest {
         Coordinator coordinator =
                 new Coordinator(restarting, "eu", Survival.REGION, List.of("n1", "n2", "n3"), reports);
 
-        assertThat(coordinator.next(Set.of())).isEqualTo(restarting);
-        assertThat(coordinator.next(Set.of(Coordinator.Timeout.PRIMARY)).primary())
+        assertThat(coordinator.next(Set.of()).topology()).isEqualTo(restarting);
+        assertThat(coordinator
+                        .next(Set.of(Coordinator.Timeout.PRIMARY))
+                        .topology()
+                        .primary())
                 .contains(US);
     }
 
@@ -93,6 +100,7 @@ class CoordinatorTest {
     @Test
     void no_failover_begins_that_could_not_finish() {
         assertThat(next(RUNNING, fenced(US, 5, 5, 0))).isEqualTo(RUNNING);
+        assertThat(decide(RUNNING, fenced(US, 5, 5, 0)).reason()).contains("too few voters respond");
     }
 
     @ParameterizedTest
