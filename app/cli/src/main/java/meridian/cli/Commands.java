@@ -95,7 +95,7 @@ final class Commands implements CommandContext {
         return topics.values().stream().flatMap(List::stream).toList();
     }
 
-    /** Built-in commands, which belong to no component. */
+    /** Returns the built-in commands, which belong to no component. */
     private Map<HelpTopic, List<CommandEntry>> own() {
         return new EnumMap<>(Map.of(
                 HelpTopic.CLUSTER,
