@@ -83,7 +83,7 @@ public final class ClusterMonitor implements AutoCloseable {
         return watch;
     }
 
-    /** The cluster status; recent if the nodes respond. */
+    /** Returns the cluster's status, and waits for the next poll if the last one is old. */
     public ClusterView now() throws InterruptedException {
         ClusterView last = latest();
         return ports.clock().unixMillis() - last.at() < 2 * PAUSE_WATCHED.toMillis()
@@ -91,7 +91,7 @@ public final class ClusterMonitor implements AutoCloseable {
                 : after(last.at(), TIMEOUT.plus(PAUSE_WATCHED));
     }
 
-    /** The cluster status from responses received after this call only, without cached data. */
+    /** Returns the cluster status from responses received after this call only, without cached data. */
     public ClusterView refresh() throws InterruptedException {
         ClusterView last = latest();
         return poll(
@@ -135,7 +135,7 @@ public final class ClusterMonitor implements AutoCloseable {
         }
     }
 
-    /** A new watcher cuts the long interval short, but never the short one. */
+    /** Waits until the next poll. A new watcher cuts the long interval short, but never the short one. */
     private void rest() throws InterruptedException {
         long begin = ports.ticker().nanos();
         lock.lock();

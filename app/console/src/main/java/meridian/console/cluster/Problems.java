@@ -51,7 +51,7 @@ final class Problems {
 
     private Problems() {}
 
-    /** The worst first. */
+    /** Returns the cluster's problems, the worst first. */
     static List<Problem> in(ClusterView view, Map<String, ConsolePage> pages) {
         return Stream.concat(RULES.stream().flatMap(rule -> rule.apply(view)), new ComponentProblems(view, pages).all())
                 .sorted(Comparator.comparing(Problem::severity))
@@ -66,7 +66,7 @@ final class Problems {
         return Problem.warning(title, text).about(component, page);
     }
 
-    /** The nodes that a simulated cut separates from this one. They run, so starting them would not help. */
+    /** Returns the nodes that a simulated cut separates from this one. They run, so starting them would not help. */
     private static List<String> cutOff(ClusterView view) {
         return view.self()
                 .facts()

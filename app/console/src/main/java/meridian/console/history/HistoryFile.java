@@ -76,7 +76,7 @@ final class HistoryFile {
         return rings;
     }
 
-    /** The column of a metric, or a negative number. */
+    /** Returns the column of a metric, or a negative number. */
     int column(String name) {
         return names.indexOf(name);
     }
@@ -102,7 +102,7 @@ final class HistoryFile {
         return false;
     }
 
-    /** The metric names in the header; empty if the header is invalid or has another step. */
+    /** Returns the metric names in the header; empty if the header is invalid or has another step. */
     private static List<String> names(byte[] content, long step) {
         List<String> names = new ArrayList<>();
         try {
