@@ -20,9 +20,7 @@ import meridian.spaces.SpacesComponent;
 import meridian.time.TimeComponent;
 import meridian.zookeeper.ZooKeeperComponent;
 
-/**
- * All components, in the order in which a node starts them. It stops them in the reverse order.
- */
+/** Lists all components, in the order in which a node starts them. It stops them in the reverse order. */
 public final class Components {
     public static final List<Component<?>> ALL = List.of(
             new TimeComponent(),
