@@ -30,7 +30,7 @@ public final class Access {
     private final NavigableMap<String, Role> roles;
     private final NavigableMap<String, Token> tokens;
 
-    /** Computed lazily, possibly by several threads. */
+    /** Each user's rights are computed at their first use, possibly by several threads. */
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
     public Access(
@@ -131,7 +131,7 @@ public final class Access {
         return Collections.unmodifiableNavigableMap(roles);
     }
 
-    /** By id. */
+    /** Returns the API tokens by their ids. */
     public NavigableMap<String, Token> tokens() {
         return Collections.unmodifiableNavigableMap(tokens);
     }
@@ -148,7 +148,7 @@ public final class Access {
         return Optional.ofNullable(roles.get(name));
     }
 
-    /** The changes that rebuild the same users, roles and permissions from {@link #EMPTY}; tokens are excluded. */
+    /** Returns the changes that rebuild the same users, roles and permissions from {@link #EMPTY}; tokens are excluded. */
     public List<AccessChange> asChanges() {
         List<AccessChange> changes = new ArrayList<>();
         for (Role role : roles.values()) {
@@ -178,12 +178,12 @@ public final class Access {
         return Rights.of(all);
     }
 
-    /** The next revision, enabled or disabled. */
+    /** Returns the next revision, in which access control is on or off. */
     public Access switched(boolean on, Bytes newTokenKey) {
         return new Access(on, revision + 1, newTokenKey, users, roles, tokens);
     }
 
-    /** The view for another store, whose key permissions are the permissions of this kind. */
+    /** Returns the view for another store, whose key permissions are the permissions of this kind. */
     public Access forKeysOf(String kind) {
         NavigableMap<String, Role> seen = new TreeMap<>(roles);
         seen.replaceAll((name, role) -> new Role(
@@ -198,14 +198,14 @@ public final class Access {
         return new Access(enabled, revision, tokenKey, users, seen, tokens);
     }
 
-    /** The next revision, with changed users. */
+    /** Returns the next revision, with changed users. */
     public Access withUsers(Consumer<NavigableMap<String, User>> change) {
         NavigableMap<String, User> changed = new TreeMap<>(users);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, changed, roles, tokens);
     }
 
-    /** The next revision, without a user and the user's tokens. */
+    /** Returns the next revision, without a user and the user's tokens. */
     public Access withoutUser(String name) {
         NavigableMap<String, User> fewer = new TreeMap<>(users);
         fewer.remove(name);
@@ -214,21 +214,21 @@ public final class Access {
         return new Access(enabled, revision + 1, tokenKey, fewer, roles, left);
     }
 
-    /** The next revision, with changed tokens. */
+    /** Returns the next revision, with changed tokens. */
     public Access withTokens(Consumer<NavigableMap<String, Token>> change) {
         NavigableMap<String, Token> changed = new TreeMap<>(tokens);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, users, roles, changed);
     }
 
-    /** The next revision, with changed roles. */
+    /** Returns the next revision, with changed roles. */
     public Access withRoles(Consumer<NavigableMap<String, Role>> change) {
         NavigableMap<String, Role> changed = new TreeMap<>(roles);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, users, changed, tokens);
     }
 
-    /** The next revision, without a role, which is also revoked from all users. */
+    /** Returns the next revision, without a role, which is also revoked from all users. */
     public Access withoutRole(String name) {
         NavigableMap<String, User> fewer = new TreeMap<>(users);
         fewer.replaceAll((_, user) -> user.without(name));

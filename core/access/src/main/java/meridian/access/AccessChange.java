@@ -6,7 +6,7 @@ import meridian.base.Bytes;
 public sealed interface AccessChange {
     /** @param tokenKey signs tokens from now on; regenerated each time, which invalidates older tokens */
     record Enable(Bytes tokenKey) implements AccessChange {
-        /** The key is a secret. */
+        /** Omits the key, which is a secret. */
         @Override
         public String toString() {
             return "Enable";

@@ -8,7 +8,7 @@ public interface AuditTrail {
 
     void record(AuditEntry entry);
 
-    /** Whether it also records permitted changes of keys and leases. */
+    /** Returns whether it also records permitted changes of keys and leases. */
     default boolean wantsWrites() {
         return false;
     }

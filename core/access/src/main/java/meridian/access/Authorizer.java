@@ -18,7 +18,7 @@ public final class Authorizer {
         this.caller = caller;
     }
 
-    /** For a caller that was identified earlier: its API token may have expired since. */
+    /** Returns the authorizer for a caller that was identified earlier. If its API token has expired since, it is unauthenticated. */
     public static Authorizer at(long unixMillis, Access access, Caller caller) {
         boolean expired = caller instanceof Caller.Token(String _, String id)
                 && access.token(id)
@@ -50,8 +50,8 @@ public final class Authorizer {
     }
 
     /**
-     * For whatever runs code on a node, names one of its files, or leads to either. It requires the root role also while access control
-     * is off; the owner's secret and root's certificate then stand for that role.
+     * Authorizes a request that runs code on a node, names one of its files, or leads to either. It requires the root role also while
+     * access control is off; the owner's secret and root's certificate then stand for that role.
      */
     public Optional<AccessProblem> owner() {
         boolean isOwner = caller instanceof Caller.Node
@@ -61,7 +61,7 @@ public final class Authorizer {
         return admin().or(() -> isOwner ? Optional.empty() : Optional.of(AccessProblem.OWNER_REQUIRED));
     }
 
-    /** As {@link #use}, but while access control is off it requires {@link #owner} or a grant. */
+    /** Authorizes like {@link #use}, but requires {@link #owner} or a grant even while access control is off. */
     public Optional<AccessProblem> useProtected(String kind, Permission.Action action, KeyRange names) {
         return use(kind, action, names).or(() -> rights().allow(kind, action, names) ? Optional.empty() : owner());
     }
@@ -78,12 +78,12 @@ public final class Authorizer {
         return use(kind, action, KeyRange.single(name));
     }
 
-    /** Whether the caller has any permission on resources of this kind. */
+    /** Returns whether the caller has any permission on resources of this kind. */
     public boolean hasAny(String kind) {
         return isUnlimited() || rights().hasAny(kind);
     }
 
-    /** Whether a role of the user grants anything at all. */
+    /** Returns whether a role of the user grants anything at all. */
     public boolean hasAnyPermission() {
         return isUnlimited()
                 || user().stream()
@@ -128,17 +128,17 @@ public final class Authorizer {
         };
     }
 
-    /** A token cannot create another: a stolen token could otherwise outlive its expiry. */
+    /** Authorizes the creation of an API token. A token cannot create another: a stolen token could otherwise outlive its expiry. */
     private Optional<AccessProblem> createToken(String user) {
         return caller instanceof Caller.Token && !isOpen() ? login().or(Authorizer::denied) : viewUser(user);
     }
 
-    /** Whether no authentication is required. */
+    /** Returns whether no authentication is required. */
     public boolean isOpen() {
         return caller instanceof Caller.Node || (!access.enabled() && !(caller instanceof Caller.Unauthenticated));
     }
 
-    /** Whether the caller has all permissions. */
+    /** Returns whether the caller has all permissions. */
     public boolean isUnlimited() {
         return isOpen() || isAdmin();
     }
@@ -151,7 +151,7 @@ public final class Authorizer {
         return user().map(access::rights).orElse(Rights.NONE);
     }
 
-    /** The caller's user, if the credentials are still valid. */
+    /** Returns the caller's user, if the credentials are still valid. */
     private Optional<Access.User> user() {
         return switch (caller) {
             case Caller.User(String name, long since) -> access.user(name).filter(user -> user.since() == since);

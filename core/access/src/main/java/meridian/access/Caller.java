@@ -10,7 +10,7 @@ public sealed interface Caller {
     Caller ANONYMOUS = new Anonymous();
     Caller UNAUTHENTICATED = new Unauthenticated();
 
-    /** Empty for the node and for unauthenticated clients. */
+    /** Returns the caller's user name, which is empty for the node, its owner and clients without a login. */
     static String nameOf(Caller caller) {
         return switch (caller) {
             case User(String name, long _) -> name;

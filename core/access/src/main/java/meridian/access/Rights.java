@@ -70,12 +70,12 @@ record Rights(Map<Use, List<KeyRange>> ranges) {
         return new KeyRange(first.start(), ends(first, second) ? first.end() : second.end());
     }
 
-    /** Whether the first range extends at least as far as the second. */
+    /** Returns whether the first range extends at least as far as the second. */
     private static boolean ends(KeyRange first, KeyRange second) {
         return !first.hasEnd() || (second.hasEnd() && first.end().compareTo(second.end()) >= 0);
     }
 
-    /** An empty range is covered only if its start is. */
+    /** Returns whether one of the sorted ranges contains the given one. An empty range is covered only if its start is. */
     private static boolean covers(List<KeyRange> union, KeyRange range) {
         int low = 0;
         int high = union.size() - 1;
