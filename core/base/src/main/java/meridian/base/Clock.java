@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 public interface Clock {
     long unixMillis();
 
-    /** At the clock's full resolution. */
+    /** Returns the Unix time at the clock's full resolution. */
     default long unixNanos() {
         return TimeUnit.MILLISECONDS.toNanos(unixMillis());
     }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * <p>Every operation throws {@link UncheckedIOException} on an I/O error.
  */
 public interface Disk {
-    /** Free and total space of the folder's file system. */
+    /** Returns the free and the total space of the folder's file system. */
     Space space(Path folder);
 
     /** Creates or truncates the file. */
@@ -37,15 +37,15 @@ public interface Disk {
     /** Resolves the path, following links; empty if it is neither a regular file nor a folder. */
     Optional<Found> find(Path path);
 
-    /** The absolute path without links, also if its last names do not exist yet. Fails for a link that leads nowhere. */
+    /** Returns the absolute path without links, also if its last names do not exist yet. Fails for a link that leads nowhere. */
     default Path withoutLinks(Path path) {
         return path.toAbsolutePath().normalize();
     }
 
-    /** The plain files of a folder, sorted by name; none if the folder does not exist. */
+    /** Returns the plain files of a folder, sorted by name; none if the folder does not exist. */
     List<Path> list(Path folder);
 
-    /** As above, recursively. */
+    /** Returns the plain files of a folder and of all folders below it. */
     List<Path> walk(Path folder);
 
     /** Overwrites a part of a file without extending it. A crash may leave the old bytes, the new ones, or a mix. */
@@ -57,7 +57,7 @@ public interface Disk {
     /** Creates the folder and its missing parents. Their names are durable when it returns. */
     void createFolders(Path folder);
 
-    /** Atomically replaces {@code to} if it exists. */
+    /** Renames a file, and atomically replaces {@code to} if it exists. */
     void rename(Path from, Path to);
 
     /** Deletes a file, or a folder recursively; does nothing if it does not exist. */
@@ -68,7 +68,7 @@ public interface Disk {
     /** Makes the file or folder owner-only, if the file system supports owners. */
     default void hide(Path path) {}
 
-    /** In chunks. */
+    /** Passes the file's content to the consumer in chunks. */
     default void copy(Path file, Consumer<byte[]> to) {
         int piece = 1 << 20;
         for (long at = 0; at < size(file); at += piece) {
@@ -81,7 +81,7 @@ public interface Disk {
         replace(Map.of(file, content));
     }
 
-    /** As above for each file; none changes until there is space for all. */
+    /** Replaces each of the files atomically. None changes until there is space for all. */
     default void replace(Map<Path, byte[]> contents) {
         contents.forEach((file, content) -> {
             createFolders(folder(file));

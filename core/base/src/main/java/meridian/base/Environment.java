@@ -6,7 +6,7 @@ public record Environment(Clock clock, Ticker ticker, Randomness randomness, Dis
         return new Environment(Machine.clock(), Machine.ticker(), Machine.randomness(), Machine.disk());
     }
 
-    /** The same with another clock. */
+    /** Returns a copy with another wall clock. */
     public Environment with(Clock other) {
         return new Environment(other, ticker, randomness, disk);
     }

@@ -18,7 +18,7 @@ public final class HybridClock {
         return next(1);
     }
 
-    /** The first of {@code count} consecutive readings reserved for the caller. */
+    /** Reserves {@code count} consecutive timestamps for the caller, and returns the first. */
     public Timestamp next(int count) {
         Invariant.check(count > 0, "%d readings requested", count);
         long now = Timestamp.of(clock.unixMillis(), 0).bits();

@@ -7,16 +7,16 @@ import java.util.function.Function;
  * The outcome of a write. There is no fourth case, and none is an exception: an outcome shows whether a retry is safe.
  */
 public sealed interface Outcome<T> {
-    /** Applied, on a majority's disks. */
+    /** The write was applied, and is on the disks of a majority. */
     record Applied<T>(T value) implements Outcome<T> {}
 
-    /** Not applied, and never will be: safe to retry. */
+    /** The write was not applied and never will be, so it is safe to retry. */
     record NotApplied<T>(Refusal refusal, String message) implements Outcome<T> {}
 
     /** It may have been applied, or may still be: retry only with the same request id. */
     record Unknown<T>(String message) implements Outcome<T> {}
 
-    /** Why a write did not happen. */
+    /** The reason why a write was not applied. */
     enum Refusal {
         /** The group has no reachable leader. */
         NO_LEADER,
