@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Membership and failure detector: each member's site, liveness and drain state. No method blocks, except {@link #drain}. */
 public final class Cluster implements AutoCloseable {
-    /** Its name in the system state. */
+    /** The name under which the cluster keeps its own keys in the system state. */
     public static final String STATE = "cluster";
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
@@ -59,10 +59,10 @@ public final class Cluster implements AutoCloseable {
     private Map<NodeId, ClusterMember> polled = Map.of();
     private long viewsRequested;
 
-    /** Called by one thread, and must not block. Round trips do not count as changes. */
+    /** Learns of changes to members. It is called by one thread, and must not block. Round trips do not count as changes. */
     @FunctionalInterface
     public interface ChangeListener {
-        /** One of the two is empty for a member that has joined or left. */
+        /** Reports a member's old and new state. One of them is empty if it has joined or left. */
         void changed(Optional<ClusterMember> before, Optional<ClusterMember> after);
     }
 
@@ -91,7 +91,7 @@ public final class Cluster implements AutoCloseable {
         return self;
     }
 
-    /** As far as this node has applied the log, sorted by name. */
+    /** Returns the members, sorted by name, as far as this node has applied the log. */
     public List<ClusterMember> members() {
         List<LinkStatus> all = links.links();
         return nodes().map(node -> describe(node, all)).toList();
@@ -129,17 +129,17 @@ public final class Cluster implements AutoCloseable {
                 link.filter(LinkStatus::connected).flatMap(LinkStatus::roundTrip));
     }
 
-    /** Whether a majority of the members has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
+    /** Returns whether a majority of the members has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
     public boolean isDead(NodeId node) {
         return detector.isDead(node);
     }
 
-    /** Whether it is dead or known to have stopped, so that its work should start elsewhere. */
+    /** Returns whether the member is dead or known to have stopped, so that its work should start elsewhere. */
     public boolean isDown(ClusterMember member) {
         return member.liveness() == Liveness.STOPPED || isDead(member.node());
     }
 
-    /** As {@link #isDead}, for another time. */
+    /** Returns whether a majority of the members has lost this one for the given time. */
     public boolean isDeadFor(NodeId node, Duration time) {
         return detector.isDeadFor(node, time);
     }
@@ -149,7 +149,7 @@ public final class Cluster implements AutoCloseable {
         return detector.isSuspectedFor(node, time);
     }
 
-    /** Between any two members, as one of them last reported it. */
+    /** Returns the round trip between any two members, as one of them last reported it. */
     public Optional<Duration> roundTrip(NodeId one, NodeId other) {
         if (one.equals(other)) {
             return Optional.of(Duration.ZERO);

@@ -30,7 +30,7 @@ public final class FailureDetector {
     /** A longer time between two polls means that this node was paused. */
     private static final Duration POLL_GAP_MAX = POLL_INTERVAL.multipliedBy(3);
 
-    /** After a pause, the time to read the heartbeats that have arrived meanwhile. */
+    /** After a pause, this node gets so long to read the heartbeats that have arrived meanwhile. */
     private static final Duration RECOVERY = Duration.ofSeconds(1);
 
     /** The age at which another member's view no longer counts. */
@@ -46,7 +46,7 @@ public final class FailureDetector {
     private long distrustedUntil;
 
     /**
-     * What one member observes, by the names of its peers.
+     * One member's observations of its peers, by their names.
      *
      * @param overdue those that it has suspected for {@code cluster.dead-after}
      * @param roundTripMicros of those that it considers alive
@@ -64,7 +64,7 @@ public final class FailureDetector {
         this.distrustedUntil = polled;
     }
 
-    /** Must be called every {@link #POLL_INTERVAL}. */
+    /** Updates the liveness of all members. It must be called every {@link #POLL_INTERVAL}. */
     public synchronized void poll(Set<NodeId> current, List<LinkStatus> links) {
         detectPause();
         polled = ticker.nanos();
@@ -74,7 +74,7 @@ public final class FailureDetector {
         members.forEach(member -> liveness(member, links));
     }
 
-    /** The time of a pause says nothing about the peers, so it is not counted against them. */
+    /** Detects that this process was paused. That time says nothing about the peers, so it is not counted against them. */
     private void detectPause() {
         long gap = ticker.nanos() - polled;
         if (gap > POLL_GAP_MAX.toNanos()) {
@@ -102,14 +102,14 @@ public final class FailureDetector {
         return isDead(member) ? Liveness.DEAD : Liveness.SUSPECT;
     }
 
-    /** A firewall on one link refuses connections too. */
+    /** Returns whether another member still reaches this one. A refused connection may be due to a firewall on one link. */
     private boolean isReachedByOthers(NodeId member, long suspected) {
         return currentViews()
                 .anyMatch(each -> each.requested - suspected > VIEW_TTL.toNanos()
                         && each.view.roundTripMicros.containsKey(member.name()));
     }
 
-    /** Whether this node alone has suspected the member for {@code cluster.dead-after}. */
+    /** Returns whether this node alone has suspected the member for {@code cluster.dead-after}. */
     public boolean isOverdue(NodeId member) {
         return isSuspectedFor(member, deadAfter);
     }
@@ -120,12 +120,15 @@ public final class FailureDetector {
         return since != null && ticker.since(since).compareTo(time) >= 0;
     }
 
-    /** Whether a majority of all members, with this node, has. It applies to a stopped member too. */
+    /**
+     * Returns whether a majority of all members, including this node, has suspected the member for {@code cluster.dead-after}. It
+     * applies to a stopped member too.
+     */
     public synchronized boolean isDead(NodeId member) {
         return isOverdue(member) && hasMajority(view -> view.overdue.contains(member.name()));
     }
 
-    /** As {@link #isDead}, for another time. */
+    /** Returns whether a majority of all members, including this node, has suspected the member for the given time. */
     public synchronized boolean isDeadFor(NodeId member, Duration time) {
         detectPause();
         Predicate<Map<String, Long>> agrees = millis -> millis.getOrDefault(member.name(), -1L) >= time.toMillis();
@@ -169,7 +172,7 @@ public final class FailureDetector {
         views.put(observer, new Received(view, requested));
     }
 
-    /** As the observer last reported it. */
+    /** Returns the round trip to the peer that the observer last reported. */
     synchronized Optional<Duration> roundTrip(NodeId observer, NodeId peer) {
         return Optional.ofNullable(views.get(observer))
                 .map(each -> each.view.roundTripMicros.get(peer.name()))

@@ -22,13 +22,16 @@ public final class Jobs implements AutoCloseable {
     private final Set<Job> jobs = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
-    /** May block. It is interrupted when it has to stop. */
+    /** One run of a job, which may block. It is interrupted when it has to stop. */
     @FunctionalInterface
     public interface Task {
         void run() throws InterruptedException, ExecutionException;
     }
 
-    /** As {@link Task}. A former leader may still be running it, so its writes need a condition or the term. */
+    /**
+     * One run of a job on the leader, which may block. A former leader may still be running it, so its writes need a condition or the
+     * term.
+     */
     @FunctionalInterface
     public interface LeaderTask {
         /** @param term a fencing token: greater for each new leader */

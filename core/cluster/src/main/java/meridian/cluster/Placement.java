@@ -28,7 +28,7 @@ public final class Placement {
         return chosen;
     }
 
-    /** As {@link #spread}, but uses other regions only if this one has too few nodes. */
+    /** Chooses nodes like {@link #spread}, but uses other regions only if this one has too few. */
     public static List<Site> within(String region, List<Site> existing, List<Site> candidates, int count) {
         List<Site> inside =
                 candidates.stream().filter(site -> site.region().equals(region)).toList();

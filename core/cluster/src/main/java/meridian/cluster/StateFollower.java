@@ -29,7 +29,7 @@ public final class StateFollower implements AutoCloseable {
     private final CompletableFuture<Job> job = new CompletableFuture<>();
     private @Nullable Watcher watcher;
 
-    /** Called by one thread at a time, always with whole transactions. */
+    /** Receives the keys and their changes. It is called by one thread at a time, always with whole transactions. */
     @FunctionalInterface
     public interface Listener {
         /**

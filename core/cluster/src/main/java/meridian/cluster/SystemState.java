@@ -36,7 +36,7 @@ public final class SystemState extends Table {
         this.prefix = SystemKeys.key(component + "/");
     }
 
-    /** The values of the keys with this prefix, by key suffix. */
+    /** Returns the values of the keys with this prefix, by key suffix. */
     public Map<String, String> texts(String name) {
         Map<String, String> texts = new TreeMap<>();
         all(KeyRange.prefix(Bytes.utf8(name)))
@@ -71,7 +71,7 @@ public final class SystemState extends Table {
         return store.scan(below(prefix, range), limit).thenApply(reply -> reply.map(this::relative));
     }
 
-    /** Only reads return keys without the component's prefix. */
+    /** Executes a transaction on the component's keys. In its results, only reads have the component's prefix removed. */
     @Override
     public CompletableFuture<Reply<Store.TransactionResult>> submit(Transaction transaction) {
 
