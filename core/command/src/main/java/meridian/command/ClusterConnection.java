@@ -52,7 +52,7 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(SpacesGrpc.newBlockingStub(channel));
     }
 
-    /** Each member's status, and the detected problems. */
+    /** Returns each member's status, and the detected problems. */
     public JsonNode inspect() {
         return report(limited(OperationsGrpc.newBlockingStub(channel))::inspect);
     }
@@ -86,7 +86,7 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(MaintenanceGrpc.newBlockingStub(channel));
     }
 
-    /** Without a deadline, for calls whose duration depends on the data size. */
+    /** Returns a stub for calls whose duration depends on the size of the data. */
     public MaintenanceGrpc.MaintenanceBlockingStub maintenanceWithoutDeadline() {
         return MaintenanceGrpc.newBlockingStub(channel);
     }
@@ -99,12 +99,12 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(CoordinationGrpc.newBlockingStub(channel));
     }
 
-    /** Without a deadline, for calls that wait for a lock or permit. */
+    /** Returns a stub for calls that wait for a lock or a permit. */
     public CoordinationGrpc.CoordinationBlockingStub coordinationWithoutDeadline() {
         return CoordinationGrpc.newBlockingStub(channel);
     }
 
-    /** A single keep-alive. Returns the remaining TTL in seconds, or 0 if the lease has expired. */
+    /** Renews the lease once. Returns the remaining TTL in seconds, or 0 if the lease has expired. */
     public long renew(long lease) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
@@ -140,12 +140,12 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         }
     }
 
-    /** The same connection, authenticated by token. */
+    /** Returns the same connection, authenticated by token. */
     public ClusterConnection with(String token) {
         return with("token", token);
     }
 
-    /** The same connection, with this header in each call. */
+    /** Returns the same connection, with this header in each call. */
     public ClusterConnection with(String header, String value) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);

@@ -11,19 +11,19 @@ public interface CommandContext {
 
     PasswordSource passwords();
 
-    /** Standard input. */
+    /** Returns the command's standard input. */
     InputStream input();
 
-    /** A new one for each command, since it holds the command's options. */
+    /** Creates the options that select a cluster. Each command needs its own instance. */
     Remote remote();
 
-    /** A new one for each command, since it holds the command's options. */
+    /** Creates the options that select the nodes of this machine. Each command needs its own instance. */
     LocalNodes localNodes();
 
-    /** A new one for each command, since it holds the command's options. */
+    /** Creates the options that describe the nodes to restore. Each command needs its own instance. */
     RestoreTarget restoreTarget();
 
-    /** For server commands: prints the log to the terminal until closed. */
+    /** Prints the log to the terminal until the result is closed. Commands that run a server use this. */
     Closing showLog();
 
     /** A closeable that throws no checked exception. */

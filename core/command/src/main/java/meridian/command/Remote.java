@@ -19,40 +19,40 @@ public interface Remote {
         return with(0, work);
     }
 
-    /** As above, starting with another node for each attempt: a node may accept connections but hang. */
+    /** Runs the work on a connection. Each attempt starts with another node, because a node may accept connections but hang. */
     <T> T with(int attempt, Function<ClusterConnection, T> work);
 
-    /** The configured user name. */
+    /** Returns the configured user name. */
     Optional<String> user();
 
-    /** A token for other protocols: from a new login of the configured user, or from the environment. */
+    /** Returns a token for other protocols: from a new login of the configured user, or from the environment. */
     Optional<String> token();
 
-    /** The owner's secret of the node that {@link #with} connects to, if it runs on this machine and this user may read it. */
+    /** Returns the owner's secret of the node that {@link #with} connects to, if it runs on this machine and this user may read it. */
     Optional<String> ownerSecret();
 
     /** Prompts only once, however often the command connects. */
     String password(String user);
 
-    /** The selected space. */
+    /** Returns the selected space. */
     Optional<String> space();
 
-    /** The hosts of explicitly configured endpoints; empty for the local cluster. */
+    /** Returns the hosts of explicitly configured endpoints; empty for the local cluster. */
     List<String> hosts();
 
-    /** Client TLS settings; empty for plaintext. */
+    /** Returns the client's TLS settings, or nothing for plaintext. */
     Optional<ClientTls> tls();
 
-    /** The nodes of this machine. */
+    /** Returns the nodes of this machine. */
     LocalNodes local();
 
-    /** The client ports that accept connections; throws {@link Failure} if there is none. */
+    /** Returns the client ports that accept connections; throws {@link Failure} if there is none. */
     List<Address> reachableEndpoints();
 
-    /** The status of each node that responds, if the selected cluster runs on this machine. */
+    /** Returns the status of each node that responds, if the selected cluster runs on this machine. */
     List<JsonNode> localStatuses();
 
-    /** A component's addresses: those that the local nodes report, or its default port on the configured hosts. */
+    /** Returns a component's addresses: those that the local nodes report, or its default port on the configured hosts. */
     default List<Address> listening(String component, int port) {
         List<Address> reported = reported(localStatuses(), component);
         List<String> hosts = hosts().isEmpty() ? List.of(LOOPBACK) : hosts();
@@ -61,12 +61,12 @@ public interface Remote {
                 : reported;
     }
 
-    /** A component's addresses in the statuses of nodes. */
+    /** Returns a component's addresses in the statuses of nodes. */
     static List<Address> reported(List<JsonNode> statuses, String component) {
         return reported(statuses, component, "listen");
     }
 
-    /** As above for the port with this key. */
+    /** Returns the addresses of the component's port with this key, as the nodes' statuses report them. */
     static List<Address> reported(List<JsonNode> statuses, String component, String key) {
         return statuses.stream()
                 .map(status -> status.at("/components/" + component + "/details/" + key))
@@ -75,7 +75,7 @@ public interface Remote {
                 .toList();
     }
 
-    /** PEM files. */
+    /** The PEM files with which a client verifies the nodes, and optionally identifies itself. */
     record ClientTls(
             Path authorities,
             @Nullable Path certificate,

@@ -7,13 +7,13 @@ import java.util.Optional;
 
 /** The new nodes that a snapshot or a backup is restored into. A command adds it as a mixin. */
 public interface RestoreTarget {
-    /** Whether there are members that another call has to restore. */
+    /** Returns whether there are members that another call has to restore. */
     boolean isPartOfCluster();
 
-    /** A scratch folder on the target disk. */
+    /** Returns a scratch folder on the target disk. */
     Path scratch();
 
-    /** The nodes' section {@code encryption}, if they have one. */
+    /** Returns the nodes' section {@code encryption}, if they have one. */
     Optional<Keys> keys();
 
     record Keys(Optional<Path> file, Optional<String> command, Path keyring) {}

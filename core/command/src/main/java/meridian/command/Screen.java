@@ -30,7 +30,7 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
         err.flush();
     }
 
-    /** Animated only on an interactive terminal, and never with JSON output. */
+    /** Creates a progress bar, which is animated only for text output on an interactive terminal. */
     public ProgressBar progressBar(OutputFormat output) {
         boolean watched = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
