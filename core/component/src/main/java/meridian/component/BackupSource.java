@@ -13,10 +13,13 @@ import java.util.stream.Stream;
  * {@link NodeContext#state} needs none of this.
  */
 public interface BackupSource {
-    /** What an item is, such as {@code topic}. It is stored in backups and must never change. */
+    /** Returns the kind of its items, such as {@code topic}. It is stored in backups and must never change. */
     String kind();
 
-    /** Whether its items have positions in the other items, and so must be older than those. They are then copied and restored first. */
+    /**
+     * Returns whether its items have positions in the other items, and so must be older than those. They are then copied and restored
+     * first.
+     */
     default boolean isCopiedFirst() {
         return false;
     }
@@ -24,7 +27,7 @@ public interface BackupSource {
     /** Writes all items, or throws. It must not start a component that was never used. */
     void backUp(Items items) throws InterruptedException, ExecutionException;
 
-    /** Whether a restore under this name would overwrite data. Throws a refusal if no item can have the name. */
+    /** Returns whether a restore under this name would overwrite data. Throws a refusal if no item can have the name. */
     boolean exists(String name) throws InterruptedException, ExecutionException;
 
     /**
@@ -35,14 +38,14 @@ public interface BackupSource {
      */
     void restore(String name, Iterator<byte[]> records) throws InterruptedException, ExecutionException;
 
-    /** The next records, up to and without an empty one. */
+    /** Returns the next records, up to and without an empty one. */
     static Stream<byte[]> untilEmpty(Iterator<byte[]> records) {
         return Stream.iterate(records.next(), record -> record.length > 0, _ -> records.next());
     }
 
     /** Receives the items of one component. */
     interface Items {
-        /** The item is as of now. It is left out of the backup unless it is finished. */
+        /** Begins an item that has the state of this moment. It is left out of the backup unless it is finished. */
         Item begin(String name);
 
         /** Records an item whose settings keep it out of backups. */

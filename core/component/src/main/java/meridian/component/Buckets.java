@@ -8,7 +8,7 @@ import meridian.server.PortConfig;
 
 /** The buckets, for other components and their processes. It checks no permissions, and methods may block. */
 public interface Buckets {
-    /** For the state of components. Permissions on all buckets do not include it. */
+    /** The bucket in which components keep their state. Permissions on all buckets do not include it. */
     String SYSTEM = "meridian-system";
     /** The resource kind of the objects in {@link #SYSTEM}. */
     String SYSTEM_KIND = "system-files";
@@ -22,16 +22,16 @@ public interface Buckets {
 
     boolean exists(String bucket);
 
-    /** An existing bucket is left unchanged. */
+    /** Creates the bucket, unless it exists. */
     void create(String bucket);
 
     /** Does not start the storage. */
     List<String> names();
 
-    /** The keys with this prefix, in order. With a delimiter, those that have it after the prefix end there. */
+    /** Returns the keys with this prefix, in order. With a delimiter, those that have it after the prefix end there. */
     List<String> list(String bucket, String prefix, String delimiter, int limit);
 
-    /** Whether there is an unfinished multipart upload whose key has this prefix and passes the test. */
+    /** Returns whether there is an unfinished multipart upload whose key has this prefix and passes the test. */
     boolean hasUpload(String bucket, String prefix, Predicate<String> keys);
 
     void put(String bucket, String key, InputStream content, long size);

@@ -14,6 +14,6 @@ public interface CacheClient {
      */
     void write(Caller caller, Map<String, Optional<String>> values, Optional<Duration> timeToLive);
 
-    /** As {@code LLEN}. It blocks and fails as {@link #write} does. */
+    /** Returns the length of a list, as {@code LLEN} does. It blocks and fails as {@link #write} does. */
     long listLength(Caller caller, String key);
 }

@@ -9,6 +9,6 @@ import meridian.server.PortConfig;
 public interface ClientPort {
     PortConfig port();
 
-    /** As {@code node.allow-insecure}, for this port and the admin port only. */
+    /** Returns whether this port and the admin port are treated as if {@code node.allow-insecure} were set. */
     boolean allowInsecure();
 }

@@ -11,21 +11,21 @@ import meridian.command.Remote;
 
 /** A protocol that a component serves to third-party clients. */
 public interface ClientProtocol {
-    /** As users know it, such as {@code s3}. */
+    /** Returns the name by which users know the protocol, such as {@code s3}. */
     String name();
 
-    /** An address in the form that its clients accept. */
+    /** Formats an address in the way that the protocol's clients accept. */
     String url(Address address, boolean tls);
 
-    /** The environment variables that its clients usually read. */
+    /** Returns the environment variables that its clients usually read. */
     Map<String, String> variables(Target target);
 
-    /** Whether {@code meridian dev} leaves it idle until its first use. */
+    /** Returns whether {@code meridian dev} leaves it idle until its first use. */
     default boolean isLazyInDev() {
         return false;
     }
 
-    /** The options that it adds to {@code meridian dev}. */
+    /** Returns the options that it adds to {@code meridian dev}. */
     default List<DevOption> devOptions() {
         return List.of();
     }

@@ -18,16 +18,16 @@ import meridian.server.config.Fields;
  * @param <C> its configuration
  */
 public interface Component<C> {
-    /** Its section in the configuration, the prefix of its metrics, its line in {@code meridian status}. */
+    /** Returns the name of its configuration section, which is also the prefix of its metrics and its label in {@code meridian status}. */
     String name();
 
-    /** The description of its configuration section, for the guide. */
+    /** Returns the description of its configuration section, for the guide. */
     String meaning();
 
     /** Reads its section. Defaults, checks, guide and schema come from this code. */
     C configure(Fields section);
 
-    /** Whether the store depends on it, so that it must start first. */
+    /** Returns whether the store depends on it, so that it must start first. */
     default boolean startsBeforeStore() {
         return false;
     }
@@ -35,25 +35,22 @@ public interface Component<C> {
     /** @throws Refusal with the change that the operator has to make */
     RunningComponent start(C config, NodeContext node) throws InterruptedException;
 
-    /**
-     * The resource kinds that {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a
-     * name.
-     */
+    /** Returns the resource kinds that {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a name. */
     default List<String> resourceKinds() {
         return List.of();
     }
 
-    /** The ports for its clients. */
+    /** Returns the ports for its clients. */
     default List<PortSpec> ports() {
         return List.of();
     }
 
-    /** Its first port as configured. The node refuses one that other machines reach without TLS. */
+    /** Returns its first port as configured. The node refuses one that other machines reach without TLS. */
     default Optional<PortConfig> port(C config) {
         return Optional.empty();
     }
 
-    /** What {@code meridian env}, {@code up} and {@code dev} need to know about its clients. */
+    /** Returns what {@code meridian env}, {@code up} and {@code dev} need to know about its clients. */
     default Optional<ClientProtocol> protocol() {
         return Optional.empty();
     }
@@ -66,17 +63,17 @@ public interface Component<C> {
         return List.of();
     }
 
-    /** The commands that it adds to {@code meridian}. Called for each command, so it only names them. */
+    /** Returns the commands that it adds to {@code meridian}. This runs for every command line, so it must only name them. */
     default List<CommandEntry> commands(CommandContext context) {
         return List.of();
     }
 
-    /** Its section of application files. Sections are applied in the order of the components. */
+    /** Returns its section of application files. Sections are applied in the order of the components. */
     default Optional<ResourceType<?>> resourceType() {
         return Optional.empty();
     }
 
-    /** The heading under which {@code meridian --help} lists its commands. */
+    /** Returns the heading under which {@code meridian --help} lists its commands. */
     default HelpTopic helpTopic() {
         return HelpTopic.DATA;
     }

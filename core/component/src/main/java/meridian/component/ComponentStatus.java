@@ -18,23 +18,23 @@ import meridian.server.Json;
  */
 public record ComponentStatus(State state, String summary, List<Problem> problems, JsonNode details) {
 
-    /** From best to worst. */
+    /** The states are ordered from best to worst. */
     public enum State {
-        /** Not configured, or not installed. */
+        /** The component is not configured, or not installed. */
         DISABLED,
-        /** Waiting for its first client. */
+        /** The component waits for its first client. */
         IDLE,
         READY,
-        /** It does not serve yet. */
+        /** The component does not serve yet. */
         STARTING,
         /** It serves, and is still copying or checking its data. */
         SYNCING,
         /** A replica is missing. */
         DEGRADED,
-        /** It does not serve on this node. */
+        /** The component does not serve on this node. */
         FAILED;
 
-        /** Whether another node can be restarted without risk to this component. */
+        /** Returns whether another node can be restarted without risk to this component. */
         public boolean isSettled() {
             return compareTo(READY) <= 0;
         }

@@ -15,10 +15,10 @@ public interface GatewayLoad {
      */
     void track(Set<String> services, Consumer<String> onHold);
 
-    /** Empty if the gateway lacks the service, or does not track it. */
+    /** Returns a service's counters, or nothing if the gateway lacks the service or does not track it. */
     Optional<Counters> counters(String service);
 
-    /** Whether a service still has this endpoint, or a request in flight to it. */
+    /** Returns whether a service still has this endpoint, or a request in flight to it. */
     boolean uses(Address endpoint);
 
     /**

@@ -11,7 +11,7 @@ import meridian.command.Remote;
 
 /** Information about this node, for components that report it. */
 public interface NodeReport {
-    /** The data behind {@code meridian status}. */
+    /** Returns the data behind {@code meridian status}. */
     ObjectNode status();
 
     /** Returns the status of each component, by its name. */
@@ -22,7 +22,7 @@ public interface NodeReport {
 
     FaultTolerance.Survey survey();
 
-    /** Where a node with this status serves the component's protocol. One without a port of its own uses the client port. */
+    /** Returns where a node with this status serves the component's protocol. One without a port of its own uses the client port. */
     static Optional<Address> addressOf(Component<?> component, JsonNode status) {
         return component.ports().isEmpty()
                 ? Optional.ofNullable(URI.create(status.path("client").asText()).getAuthority())
@@ -30,16 +30,16 @@ public interface NodeReport {
                 : Remote.reported(List.of(status), component.name()).stream().findFirst();
     }
 
-    /** Whether remote clients get the same access on the client port as local ones, without a login. */
+    /** Returns whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();
 
-    /** In the order in which they start. */
+    /** Returns the node's components, in the order in which they start. */
     List<Component<?>> components();
 
-    /** Its configuration, key by key in the order of the guide. */
+    /** Returns its configuration, key by key in the order of the guide. */
     List<Setting> settings();
 
-    /** The certificates that it presents. */
+    /** Returns the certificates that it presents. */
     List<Certificate> certificates();
 
     /**

@@ -10,10 +10,10 @@ import java.util.Optional;
  * {@link UncheckedIOException} if the storage is unavailable.
  */
 public interface ObjectSource {
-    /** Read barrier: afterwards {@link #find} sees all acknowledged changes. */
+    /** Waits until {@link #find} sees all acknowledged changes. */
     void catchUp();
 
-    /** The current version; empty if the bucket or the object does not exist. */
+    /** Returns the current version; empty if the bucket or the object does not exist. */
     Optional<StoredObject> find(String bucket, String key);
 
     /** Reports changes of a bucket's objects as this node applies them. Returns the cancel action. */
@@ -33,7 +33,7 @@ public interface ObjectSource {
         byte[] read(long offset, int length);
     }
 
-    /** Called by one thread, and may block. */
+    /** Learns which objects have changed. It is called by one thread, and may block. */
     interface Listener {
         void changed(List<String> keys);
 

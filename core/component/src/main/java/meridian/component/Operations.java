@@ -43,7 +43,7 @@ public final class Operations {
     private final Predicate<Caller> isRoot;
     private final CallQuotas quotas;
 
-    /** May block. The operator receives the message of any exception. */
+    /** Executes an operation, and may block. The operator receives the message of any exception. */
     @FunctionalInterface
     public interface Handler {
         JsonNode handle(JsonNode request) throws InterruptedException, ExecutionException;
@@ -64,12 +64,12 @@ public final class Operations {
         this.quotas = new CallQuotas(bytesMax);
     }
 
-    /** Only root can run it, through {@code ClusterConnection.run}. */
+    /** Registers an operation that only root can run, through {@code ClusterConnection.run}. */
     public void handle(String name, Handler handler) {
         handlers.put(name, (_, json) -> handler.handle(parse(json)));
     }
 
-    /** Every authenticated user can run it. */
+    /** Registers an operation that every authenticated user can run. */
     void handleForUsers(String name, UserHandler handler) {
         handlers.put(name, handler);
         forUsers.add(name);

@@ -16,7 +16,7 @@ import meridian.server.Json;
  */
 public record Problem(
         Severity severity, String component, String title, String text, Optional<Remedy> remedy, String page) {
-    /** From most to least severe. */
+    /** The severities are ordered from most to least severe. */
     public enum Severity {
         /** Something does not work, or is about to be lost. */
         CRITICAL("bad"),
@@ -30,7 +30,7 @@ public record Problem(
             this.label = label;
         }
 
-        /** Its name in JSON. */
+        /** Returns its name in JSON. */
         public String label() {
             return label;
         }

@@ -51,13 +51,13 @@ public final class ReplicaVerifier {
     public interface Groups {
         List<Integer> numbers();
 
-        /** For example {@code space default}. */
+        /** Returns the group's name for messages, such as {@code space default}. */
         String name(int group);
 
         /** Compares the replicas if this node leads the group, usually with {@link #collect}. Blocks. */
         Optional<Finding> compare(int group, long bytesPerSecond) throws InterruptedException, ExecutionException;
 
-        /** Empty unless this replica has received the request. */
+        /** Returns the checksum that this replica computes for a request, or nothing if it has not received the request. */
         Optional<Future<StateChecksum>> checksum(int group, long request);
 
         /** Stops serving from this replica, and starts to replace its data. */

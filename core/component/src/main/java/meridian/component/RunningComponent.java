@@ -23,13 +23,17 @@ public interface RunningComponent extends AutoCloseable {
         };
     }
 
-    /** Empty if it has no state of its own. The node adds ports that are taken and threads that are stuck. */
+    /**
+     * Returns the component's status, or nothing if it has no state of its own. The node adds ports that are taken and threads that
+     * are stuck.
+     */
     default Optional<ComponentStatus> status() {
         return Optional.empty();
     }
 
     /**
-     * Called on all nodes before a member is drained, and again while it is. It may block.
+     * Checks that the component can do without a member. All nodes call this before the member is drained, and again while it is. It
+     * may block.
      *
      * @throws meridian.server.Refusal if data would be lost or unavailable without the member
      */
@@ -44,29 +48,29 @@ public interface RunningComponent extends AutoCloseable {
     }
 
     /**
-     * Its resources, with their current replicas. Called on one node when a user asks, and interrupted after a few
-     * seconds. It must not start an idle component. If it throws, the impact is reported as unknown.
+     * Returns its resources with their current replicas. One node calls this when a user asks, and interrupts it after a few seconds.
+     * It must not start an idle component. If it throws, the impact is reported as unknown.
      */
     default List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
         return List.of();
     }
 
-    /** Its data for backups, unless all of that is in its system state. */
+    /** Returns its data for backups, unless all of that is in its system state. */
     default Optional<BackupSource> backupSource() {
         return Optional.empty();
     }
 
-    /** Admin port handlers, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
+    /** Returns its handlers for the admin port, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
     default Map<String, AdminHandler> pages() {
         return Map.of();
     }
 
-    /** As above by full path, for handlers outside that prefix, such as {@code GET /console/*}. */
+    /** Returns its handlers outside {@code /api/NAME}, by method and full path, such as {@code GET /console/*}. */
     default Map<String, AdminHandler> pagesByPath() {
         return Map.of();
     }
 
-    /** Called on all components before the first one is closed. It must not block. */
+    /** Announces that the node is stopping, before the first component is closed. It must not block. */
     default void stopping() {}
 
     /** Stops serving, then shuts down. Called once, even if the node did not finish starting. */

@@ -19,13 +19,13 @@ public interface Topics {
     /** Starts the brokers without waiting for them. Returns whether this node's broker runs. */
     boolean start();
 
-    /** Whether this node's broker runs. Does not start it. */
+    /** Returns whether this node's broker runs. Does not start it. */
     boolean isRunning();
 
-    /** The ids of all topics, by name. A topic that was deleted and created again has a new id. */
+    /** Returns the ids of all topics, by name. A topic that was deleted and created again has a new id. */
     Map<String, String> list();
 
-    /** With one partition. An existing topic is left unchanged. */
+    /** Creates a topic with one partition, unless it exists. */
     void create(String topic, Map<String, String> settings);
 
     void delete(Collection<String> topics);
@@ -33,23 +33,23 @@ public interface Topics {
     /** Returns when all messages are durable. After a failure some of them may have been written. */
     void append(String topic, List<byte[]> values);
 
-    /** As {@link #append}, with a receipt for each message: one that is invalid does not fail the others. */
+    /** Appends the messages, and returns a receipt for each. Unlike in {@link #append}, an invalid one does not fail the others. */
     List<Receipt> send(String topic, List<Entry> messages);
 
     /** Waits briefly for committed messages, and returns at most about a megabyte. */
     Fetched fetch(Fetch request);
 
-    /** The number of offsets that the group has not committed. */
+    /** Returns the number of offsets that the group has not committed. */
     long lag(String group, String topic);
 
-    /** The number of a queue's messages that its share group has not acknowledged. */
+    /** Returns the number of a queue's messages that its share group has not acknowledged. */
     long queueDepth(String queue);
 
     /** Aborts the open transactions whose transactional ids match. */
     void abortTransactions(Predicate<String> ids);
 
     /**
-     * The ranges of committed messages, by partition.
+     * Returns the ranges of committed messages, by partition.
      *
      * @param sinceMillis skips the messages before the first one with this timestamp
      */
@@ -92,7 +92,7 @@ public interface Topics {
     /** @param remaining empty at the end */
     record Page(List<Message> messages, Map<Integer, Range> remaining) {}
 
-    /** With its bytes decoded as UTF-8. */
+    /** A message whose bytes are decoded as UTF-8. */
     record Message(
             int partition,
             long offset,

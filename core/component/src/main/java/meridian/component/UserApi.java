@@ -36,7 +36,7 @@ public final class UserApi {
     private final List<String> kinds;
     private final Map<String, AdminHandler> pages = new HashMap<>();
 
-    /** May block. The user receives the message of a {@link Refusal}. */
+    /** Answers a call, and may block. The user receives the message of a {@link Refusal}. */
     public interface Handler<Q, R> {
         R handle(Request request, Q body) throws InterruptedException;
     }

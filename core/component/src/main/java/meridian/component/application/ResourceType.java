@@ -17,10 +17,10 @@ import meridian.base.Address;
 public interface ResourceType<S> {
     FileSection section();
 
-    /** Of one resource. */
+    /** Returns the JSON schema of one resource. */
     ObjectNode schema();
 
-    /** Apart from {@link #parse}, so that a wrong name and wrong keys are both reported. */
+    /** Returns why the name is invalid. This is separate from {@link #parse}, so that a wrong name and wrong keys are both reported. */
     default Optional<String> nameProblem(String name) {
         return Optional.empty();
     }
@@ -33,7 +33,7 @@ public interface ResourceType<S> {
      */
     record Port(List<String> path, Address address, boolean udp, boolean shared) {}
 
-    /** The ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
+    /** Returns the ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
     default List<Port> ports(Declaration declaration) {
         return List.of();
     }
@@ -42,13 +42,13 @@ public interface ResourceType<S> {
         return Optional.empty();
     }
 
-    /** Of the resources in the cluster, without internal ones. */
+    /** Returns the names of the resources in the cluster, without internal ones. */
     Set<String> names(ApplyContext context);
 
-    /** The current settings of an existing resource. */
+    /** Returns the current settings of an existing resource. */
     S get(ApplyContext context, String name);
 
-    /** The keys that cannot change once the resource exists. */
+    /** Returns the keys that cannot change once the resource exists. */
     default Set<String> immutableKeys() {
         return Set.of();
     }
@@ -56,12 +56,15 @@ public interface ResourceType<S> {
     /** Finds the errors that need the cluster, before any resource is changed. */
     default void check(ApplyContext context, String name, Optional<S> current, S wanted) {}
 
-    /** If it is interrupted, {@link #get} must differ from {@code wanted}, or the cluster must finish the change. */
+    /**
+     * Creates or changes a resource. If it is interrupted, {@link #get} must differ from {@code wanted}, or the cluster must finish
+     * the change.
+     */
     void apply(ApplyContext context, String name, Optional<S> current, S wanted);
 
     void delete(ApplyContext context, String name);
 
-    /** What the application's role may do with the resource, such as {@code readwrite topic orders}. */
+    /** Returns what the application's role may do with the resource, such as {@code readwrite topic orders}. */
     default List<String> grants(String name) {
         return List.of();
     }
