@@ -36,7 +36,6 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
         this.heartbeat = channel.eventLoop().scheduleWithFixedDelay(this::beat, 0, pingNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** The peer's hello. */
     Hello peer() {
         return peer;
     }
@@ -113,7 +112,10 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
         close(reason);
     }
 
-    /** Idle time is counted in beats, so that a pause of this node itself counts as only one. */
+    /**
+     * Pings the peer, or closes the connection if it has been silent for too long. Idle time is counted in beats, so that a pause of
+     * this node itself counts as only one.
+     */
     private void beat() {
         long received = decoder.bytesReceived();
         silentBeats = received == bytesAtLastBeat ? silentBeats + 1 : 0;

@@ -30,7 +30,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         this.limits = limits;
     }
 
-    /** The peer is identified: accepts all message kinds from now on. */
+    /** Accepts all kinds of messages from now on, because the peer is identified. */
     void handshakeOver() {
         handshaking = false;
     }

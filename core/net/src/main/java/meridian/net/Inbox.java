@@ -44,7 +44,7 @@ final class Inbox {
         }
     }
 
-    /** The first step of a turn: later messages schedule the next one. */
+    /** Passes on all waiting messages. A message that arrives later schedules the link's task again. */
     void drain(Consumer<Outgoing> taker) {
         turnWaits.set(false);
         for (Outgoing next = arrivals.poll(); next != null; next = arrivals.poll()) {

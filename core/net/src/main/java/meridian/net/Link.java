@@ -101,12 +101,12 @@ final class Link {
         beaconNanos = null;
     }
 
-    /** Any thread. */
+    /** Records a beacon from the peer, unless the link is connected. Any thread may call this. */
     void beaconReceived() {
         beaconNanos = connector.isConnected() ? null : ticker().nanos();
     }
 
-    /** Any thread. */
+    /** Queues a request, and returns its future reply. Any thread may call this. */
     CompletableFuture<byte[]> call(Service service, byte[] request, Duration timeout) {
         Call call = new Call(lastCall.incrementAndGet(), peer, service, ticker().nanos() + timeout.toNanos());
         Message message = new Message(Kind.REQUEST, service.lane(), service.number(), call.id(), request);
@@ -119,7 +119,7 @@ final class Link {
         return call.future();
     }
 
-    /** Any thread. Sends on this connection only: if it is lost, the caller has failed too. */
+    /** Queues a message for this connection only: if it is lost, the peer's call has failed too. Any thread may call this. */
     void respond(Connection connection, Message message) {
         Optional<String> refusal = budget.admit(message);
         if (refusal.isEmpty()) {
@@ -132,7 +132,7 @@ final class Link {
         }
     }
 
-    /** Any thread. */
+    /** Any thread may read the status. */
     LinkStatus status(Address address) {
         Long beacon = beaconNanos;
         return new LinkStatus(
@@ -150,12 +150,12 @@ final class Link {
                 budget.requests());
     }
 
-    /** Any thread: something can be sent now that could not before. */
+    /** Tells the link that something can be sent now that could not before. Any thread may call this. */
     void wake() {
         inbox.wake();
     }
 
-    /** Any thread. Runs a task on the event loop; does nothing if the loop has stopped. */
+    /** Runs a task on the event loop, unless that has stopped. Any thread may call this. */
     void run(Runnable task) {
         try {
             loop.execute(task);
@@ -164,7 +164,7 @@ final class Link {
         }
     }
 
-    /** Any thread. Fails pending and future calls, and closes the connection permanently. */
+    /** Fails pending and future calls, and closes the connection permanently. Any thread may call this. */
     CompletableFuture<?> retire(String reason) {
         CompletableFuture<?> over = new CompletableFuture<>();
         run(() -> {
@@ -192,7 +192,7 @@ final class Link {
         settle(id, call -> call.fail(failure));
     }
 
-    /** The current connection is lost, with everything that relied on it. */
+    /** Drops the queued messages and fails the pending calls, because the connection is lost. */
     void interrupt(String reason) {
         outbox.clear(budget::unqueued);
         for (Call call : pending.removeAll()) {

@@ -25,7 +25,7 @@ final class Outbox {
         return urgent.waiting.isEmpty() && bulk.waiting.isEmpty();
     }
 
-    /** Approximate bytes still to write. */
+    /** Returns the approximate number of bytes that are still to be written. */
     long bytes() {
         return bytes;
     }

@@ -5,7 +5,7 @@ public record Service(int number, String name, Lane lane) {
     /** The numbers below this one belong to Raft and its groups. */
     private static final int FIRST_NAMED = 1 << 29;
 
-    /** A service whose number follows from its name. Only Raft has numbers of its own. */
+    /** Returns a service whose number follows from its name. Only Raft has numbers of its own. */
     public static Service named(String name, Lane lane) {
         return new Service(FIRST_NAMED + Math.floorMod(name.hashCode(), FIRST_NAMED), name, lane);
     }

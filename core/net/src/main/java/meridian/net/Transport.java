@@ -16,7 +16,7 @@ import meridian.base.NodeId;
 public interface Transport extends AutoCloseable {
     NodeId self();
 
-    /** Where this node listens; with port 0 in the configuration this is the port that was free. */
+    /** Returns the address on which this node listens, with the actual port if the configured one is 0. */
     Address address();
 
     /** Registers the handler of a service. Until then its requests fail at the caller as not delivered. */
@@ -41,7 +41,7 @@ public interface Transport extends AutoCloseable {
      */
     CompletableFuture<byte[]> call(NodeId peer, Service service, byte[] request, Duration timeout);
 
-    /** The link status of each registered peer. */
+    /** Returns the link status of each registered peer. */
     List<LinkStatus> links();
 
     /**

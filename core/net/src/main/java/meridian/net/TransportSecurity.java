@@ -6,8 +6,8 @@ import meridian.server.TlsFiles;
 /** How nodes authenticate each other. */
 public sealed interface TransportSecurity {
     /**
-     * By certificates from the cluster's CAs, which must be configured. A node's certificate must carry its node id as
-     * the common name or as a DNS name, so that a client's or another node's certificate cannot impersonate it.
+     * Nodes present certificates from the cluster's CAs, which must be configured. A node's certificate must carry its node id as the
+     * common name or as a DNS name, so that a client's or another node's certificate cannot impersonate it.
      */
     record Tls(TlsFiles files) implements TransportSecurity {}
 
@@ -15,8 +15,8 @@ public sealed interface TransportSecurity {
     record PlainText() implements TransportSecurity {}
 
     /**
-     * By a shared secret, without encryption: for loopback only, where it keeps other local users from impersonating a
-     * node.
+     * Nodes prove that they know a secret, and encrypt nothing. This is for loopback only, where it keeps other local users from
+     * impersonating a node.
      */
     record SharedSecret(Bytes secret) implements TransportSecurity {
         private static final int BYTES_MIN = 16;
@@ -28,7 +28,7 @@ public sealed interface TransportSecurity {
             }
         }
 
-        /** Never the secret. */
+        /** Omits the secret. */
         @Override
         public String toString() {
             return "a secret";
