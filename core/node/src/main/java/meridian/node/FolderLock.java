@@ -68,7 +68,10 @@ public final class FolderLock implements AutoCloseable {
         }
     }
 
-    /** Owner-only from its creation: any user who has opened the file can read the secret, and keep the node from starting. */
+    /**
+     * Opens the lock file, which only its owner may read from the start: any user who has opened it can read the secret, and keep the
+     * node from starting.
+     */
     private static FileChannel open(Path file) throws IOException {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (Files.getFileAttributeView(file, PosixFileAttributeView.class) == null) {
@@ -89,7 +92,7 @@ public final class FolderLock implements AutoCloseable {
         }
     }
 
-    /** The folders with this prefix that belong to this process's user, in a folder that all users may write. */
+    /** Returns the folders with this prefix that belong to this process's user, in a folder that all users may write. */
     public static List<Path> ownFolders(Path parent, String prefix) {
         List<Path> own = new ArrayList<>();
         try (DirectoryStream<Path> all = Files.newDirectoryStream(parent, prefix + "*")) {
@@ -108,7 +111,7 @@ public final class FolderLock implements AutoCloseable {
         channel.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** The lock holder, if any. */
+    /** Returns the lock holder, if any. */
     public static Optional<Holder> holder(Path folder) {
         Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {

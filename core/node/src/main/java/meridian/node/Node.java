@@ -274,7 +274,7 @@ public final class Node implements AutoCloseable {
         folder.announce(config.client().url(), ownerSecret);
     }
 
-    /** What the node and its components provide. */
+    /** Returns the services that the node and its components provide. */
     public NodeContext context() {
         return contextOf("node");
     }

@@ -79,7 +79,7 @@ public record NodeConfig(
         return ConfigFile.read(yaml, folder, Machine::variable, new ConfigSections(components, yaml)::read);
     }
 
-    /** The client port, which cluster members and commands also know. */
+    /** Returns the client port, which cluster members and commands also know. */
     public PortConfig client() {
         return clientPort(components).port();
     }
@@ -104,7 +104,7 @@ public record NodeConfig(
                 .orElseGet(NoClientPort::new);
     }
 
-    /** For a node whose components serve no client port. */
+    /** Stands in for the client port on a node whose components serve none. */
     private record NoClientPort() implements ClientPort {
         @Override
         public PortConfig port() {
@@ -117,7 +117,7 @@ public record NodeConfig(
         }
     }
 
-    /** The ports that other machines reach without TLS, because {@code node.allow-insecure} lets them. */
+    /** Returns the ports that other machines reach without TLS, because {@code node.allow-insecure} lets them. */
     public List<String> openPorts() {
         Map<String, PortConfig> ports = new LinkedHashMap<>();
         components.forEach(
@@ -169,13 +169,10 @@ public record NodeConfig(
      */
     public record Peer(PortConfig port, Optional<Path> secretFile, LinkLimits limits) {}
 
-    /** Storage settings. */
     public record Store(StorageConfig storage, StoreConfig limits) {}
 
-    /** Raft settings. */
     public record Raft(RaftConfig.Timeouts timeouts, RaftConfig.Limits limits, int appendsInFlight) {}
 
-    /** Link shaping settings. */
     public record Links(boolean shapingAllowed, Map<String, Duration> delays) {
         public Links {
             if (!shapingAllowed && !delays.isEmpty()) {
@@ -184,6 +181,5 @@ public record NodeConfig(
         }
     }
 
-    /** Logging settings. */
     public record Log(LogLevel level, long fileMax, int filesKept) {}
 }
