@@ -21,7 +21,7 @@ public final class Acceptor {
         this.pageKeys = pageKeys;
     }
 
-    /** One sync for the batch, before any response: even a read must not return state that a crash could undo. */
+    /** Handles a batch of requests, and syncs once before it responds: even a read must not return state that a crash could undo. */
     public List<Response> respond(List<Request.Envelope> requests) {
         List<Response> responses = new ArrayList<>(requests.size());
         for (Request.Envelope each : requests) {

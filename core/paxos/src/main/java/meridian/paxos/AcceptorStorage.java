@@ -17,7 +17,7 @@ public interface AcceptorStorage {
 
     void remove(Bytes key);
 
-    /** The first ones of the range. */
+    /** Returns the first registers of the range, up to the limit. */
     SortedMap<Bytes, Register> scan(KeyRange range, int limit);
 
     /** Removes all registers. */

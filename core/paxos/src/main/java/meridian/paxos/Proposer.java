@@ -53,7 +53,7 @@ public final class Proposer {
      */
     public record Limits(Duration timeout, int writersMax, long promisesBytes) {}
 
-    /** Of finished proposals. */
+    /** Statistics of the proposals that have finished. */
     public record Counts(long proposals, long rounds, long conflicts, long failures) {
         public static final Counts NONE = new Counts(0, 0, 0, 0);
     }
@@ -74,7 +74,7 @@ public final class Proposer {
         this.promises = new Promises(limits.promisesBytes());
     }
 
-    /** For any thread. */
+    /** Any thread may read the statistics. */
     public Counts counts() {
         return counts;
     }
@@ -95,7 +95,7 @@ public final class Proposer {
         }
     }
 
-    /** One read-only round, unless the acceptors differ: then the in-flight write is completed first. */
+    /** Reads a register in one round. If the acceptors differ, it first completes the write that is in flight. */
     public void read(Bytes key, Consumer<Outcome<Content>> then) {
         rounds.runBriefly(
                 world.configuration(),
@@ -128,7 +128,7 @@ public final class Proposer {
         });
     }
 
-    /** The first keys of a range that may be present. No present key is omitted. */
+    /** Lists the first keys of a range that may be present. No present key is omitted. */
     public void list(KeyRange range, Consumer<Outcome<Page>> then) {
         rounds.run(
                 world.configuration(),
@@ -155,7 +155,7 @@ public final class Proposer {
     }
 
     /**
-     * In a joint epoch: has each key accepted again, and so by a majority of the incoming acceptors.
+     * Has one page of keys accepted again during a joint epoch, so that a majority of the incoming acceptors has them.
      *
      * @param then receives the remaining range; empty when done
      */
@@ -213,7 +213,7 @@ public final class Proposer {
                             this::prepare);
         }
 
-        /** A proposal that has waited longer bids higher. */
+        /** Returns the number that this proposal wants for its ballot. A proposal that has waited longer bids higher. */
         private long bid() {
             return Timestamp.of(world.unixMillis() + world.since(begin).toMillis(), 0)
                     .bits();
@@ -288,7 +288,10 @@ public final class Proposer {
             });
         }
 
-        /** Neither a floor nor an expired promise indicates current contention for the key. */
+        /**
+         * Records a conflict, and returns the pause before the next round. Neither a floor nor an expired promise indicates current
+         * contention for the key.
+         */
         private Duration backOff(Response.Conflict conflict) {
             conflicts++;
             highest = highest.max(conflict.promised());

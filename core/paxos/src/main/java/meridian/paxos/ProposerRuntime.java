@@ -8,7 +8,7 @@ import meridian.base.Ticker;
 
 /** A proposer's environment. It calls back on the proposer's thread, and never from within a call. */
 public interface ProposerRuntime extends Clock, Ticker, Randomness {
-    /** The newest that this node knows. It may be stale. */
+    /** Returns the newest configuration that this node knows. It may be stale. */
     Configuration configuration();
 
     /** @param response is called once, with {@link Response.Unavailable} on timeout */

@@ -3,7 +3,7 @@ package meridian.paxos;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
-/** From a proposer to an acceptor. It may be late, lost or repeated. */
+/** A message from a proposer to an acceptor. It may be late, lost or repeated. */
 public sealed interface Request {
     record Read(Bytes key) implements Request {}
 
@@ -12,7 +12,7 @@ public sealed interface Request {
     /** @param next is promised with it, which spares the next write its first phase */
     record Accept(Bytes key, Ballot ballot, RegisterState state, Ballot next) implements Request {}
 
-    /** For the first page of a range. */
+    /** Asks for the first page of the keys in a range. */
     record ListKeys(KeyRange range) implements Request {}
 
     record RaiseFloor(Ballot floor) implements Request {}

@@ -5,7 +5,7 @@ import meridian.base.Bytes;
 
 /** An acceptor's response, sent once the state that it depends on is durable. */
 public sealed interface Response {
-    /** To a read; to a prepare it is the promise. */
+    /** The register's accepted state. In response to a prepare, this is also the promise. */
     record Found(Ballot accepted, RegisterState state) implements Response {}
 
     record Done() implements Response {}
@@ -14,7 +14,7 @@ public sealed interface Response {
 
     record Key(Bytes key, Ballot promised, boolean present) {}
 
-    /** It has promised a higher ballot. */
+    /** The acceptor refuses, because it has promised a higher ballot. */
     record Conflict(Ballot promised, Ballot floor) implements Response {}
 
     /** No response arrived, or one from a later epoch or another incarnation. */
