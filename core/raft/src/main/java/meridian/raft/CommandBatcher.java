@@ -135,8 +135,8 @@ final class CommandBatcher {
     }
 
     /**
-     * Between regions a batch is in flight for long without using resources. The next ones are then pipelined at even
-     * intervals, instead of waiting for it.
+     * Switches pipelining on or off. Between regions a batch is in flight for long without using resources. The next ones are then
+     * pipelined at even intervals, instead of waiting for it.
      */
     void pipeline(boolean on) {
         synchronized (lock) {
@@ -215,7 +215,7 @@ final class CommandBatcher {
         return batch;
     }
 
-    /** Latency from sending a batch until all its commands have an outcome. */
+    /** Returns the times from sending a batch until all its commands have an outcome. */
     Durations batches() {
         return batches;
     }

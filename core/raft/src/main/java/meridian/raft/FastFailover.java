@@ -48,7 +48,7 @@ final class FastFailover {
     /** One second. Ratis refuses the call once the term is later than the last entry's, so a lost election is left to Raft's timeouts. */
     private static final int POLLS_BETWEEN_ELECTIONS = 20;
 
-    /** Placeholder for no leader. */
+    /** A request has this in place of the leader's id if there is no leader. */
     private static final String NONE = "";
 
     /** Response: as far as this voter knows, the leader is alive. */
@@ -141,7 +141,7 @@ final class FastFailover {
         }
     }
 
-    /** Whether the link to the leader is down, or this node has had no leader since startup. */
+    /** Returns whether the link to the leader is down, or this node has had no leader since startup. */
     boolean isNeeded() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         return leader == null ? !led : !led || brokenLink(leader).isPresent();
@@ -201,7 +201,7 @@ final class FastFailover {
                 .handle((response, failure) -> failure == null ? response[0] : NOT_NOW);
     }
 
-    /** As in a leadership transfer. */
+    /** Starts an election on this node, with the request that a leader sends to transfer its leadership. */
     private void callElection(@Nullable RaftPeerId leader, Position last) {
         if (leader == null) {
             pause.set(POLLS_BETWEEN_ELECTIONS);

@@ -32,7 +32,7 @@ final class LeaderCheck {
     private static final byte REFUSED = 0;
     private static final byte CONFIRMED = 1;
 
-    /** Confirmed, with the promise of a lease. */
+    /** The voter confirms the term, and also makes the promise for a lease. */
     private static final byte PROMISED = 2;
 
     private final ReadLease lease;
@@ -61,7 +61,7 @@ final class LeaderCheck {
                 (from, request) -> CompletableFuture.completedFuture(new byte[] {respond(new ByteReader(request))}));
     }
 
-    /** The other half, on a voter: whether this is still the latest term that it knows. */
+    /** Tells the leader whether its term is still the latest that this voter knows. */
     private byte respond(ByteReader request) {
         long term = request.varint();
         boolean wantsLease = request.bool();
@@ -75,7 +75,7 @@ final class LeaderCheck {
         return division.getInfo().getCurrentTerm() <= term ? CONFIRMED : REFUSED;
     }
 
-    /** The index that must be applied before a read that arrives now may be served. */
+    /** Returns the index that must be applied before a read that arrives now may be served. */
     CompletableFuture<Long> readIndex() {
         if (!lease.isHeld(
                         division.getInfo().getCurrentTerm(),

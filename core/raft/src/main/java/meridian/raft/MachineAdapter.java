@@ -144,7 +144,7 @@ final class MachineAdapter extends BaseStateMachine {
         }
     }
 
-    /** For an idle group, whose log would otherwise never be truncated. */
+    /** Makes the applied state durable. An idle group's log would otherwise never be truncated. */
     void persistWhatIsNew() {
         if (machine.durable().index() < machine.applied().index() && persisting.compareAndSet(false, true)) {
             persister.execute(this::persist);
@@ -228,8 +228,8 @@ final class MachineAdapter extends BaseStateMachine {
     }
 
     /**
-     * A snapshot replaces the log, and Ratis closes its division if the log is being written just then. Nothing is
-     * appended once the leader has announced the snapshot.
+     * Completes when no entry is waiting for the disk. A snapshot replaces the log, and Ratis closes its division if the log is being
+     * written just then. Nothing is appended once the leader has announced the snapshot.
      */
     private CompletableFuture<?> logWritten() {
         return getServer().thenCompose(server -> ((NodeRpc) server.getServerRpc()).written());
@@ -247,7 +247,7 @@ final class MachineAdapter extends BaseStateMachine {
         return persists;
     }
 
-    /** Whether a pulled snapshot has not been installed by Ratis yet. */
+    /** Returns whether a pulled snapshot has not been installed by Ratis yet. */
     boolean hasPulled() {
         return received != null;
     }
@@ -258,7 +258,7 @@ final class MachineAdapter extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** Called on the thread that applies, after the snapshot that {@link #fetch} brought was announced. */
+    /** Installs the fetched snapshot. Ratis calls this on the thread that applies entries. */
     @Override
     public void reinitialize() {
         Path folder = received;

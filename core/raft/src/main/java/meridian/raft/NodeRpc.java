@@ -60,7 +60,7 @@ final class NodeRpc implements RaftServerRpc {
     private final Map<NodeId, PipelinedAppender> appenders = new ConcurrentHashMap<>();
     private final ScheduledExecutorService control;
 
-    /** Null until the start. */
+    /** It is null until {@link #start}. */
     private volatile @Nullable Demotion demotion;
 
     NodeRpc(RpcType type, RaftServer server, Transport transport, RaftConfig config, ReadLease lease) {
@@ -140,9 +140,10 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     /**
-     * Tie-break. Two candidates with the same log grant each other's pre-vote, and then each votes for itself. Between
-     * distant regions such a split vote recurs. So the one whose name sorts first delays the other's pre-vote until its
-     * own vote request has arrived. It does not refuse: the other may be the only one that can reach a majority.
+     * Returns whether this candidate should delay another's pre-vote, to break a tie. Two candidates with the same log grant each
+     * other's pre-vote, and then each votes for itself. Between distant regions such a split vote recurs. So the one whose name sorts
+     * first delays the other's pre-vote until its own vote request has arrived. It does not refuse: the other may be the only one that
+     * can reach a majority.
      */
     private boolean isRival(RequestVoteRequestProto request) throws IOException {
         RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
@@ -259,12 +260,12 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
-    /** On the leader: registers a follower's appender. */
+    /** Registers the appender with which this leader serves a follower. */
     void register(PipelinedAppender appender) {
         appenders.put(Peers.node(appender.getFollowerId()), appender);
     }
 
-    /** A reader on that node is waiting for the commit index: send it now. */
+    /** Sends the commit index to a follower now, because a reader there is waiting for it. */
     void requestedUpdates(NodeId follower) {
         PipelinedAppender appender = appenders.get(follower);
         if (appender != null) {
@@ -278,7 +279,7 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
-    /** May block. */
+    /** Pauses or resumes this node's elections according to its membership. It may block. */
     void updateDemotion() {
         Optional.ofNullable(demotion).ifPresent(Demotion::update);
     }

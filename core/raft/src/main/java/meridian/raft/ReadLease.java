@@ -92,7 +92,7 @@ final class ReadLease {
         this.promisedAt = marked ? ticker.nanos() : requestedAt;
     }
 
-    /** Called periodically by one thread; may block. Members need not agree: earlier promises stay in effect. */
+    /** Switches leases on or off; earlier promises stay in effect. One thread calls this periodically, and it may block. */
     void setEnabled(boolean wanted) {
         if (wanted && !marked) {
             disk.replace(marker, new byte[0]);
@@ -108,7 +108,7 @@ final class ReadLease {
         }
     }
 
-    /** On a voter. It reads its term under the lock: a concurrent vote either prevents the promise or is delayed by it. */
+    /** Makes a promise to the leader of the term, unless leases are off or this voter knows a later term. Returns whether it has. */
     synchronized boolean promise(long term, LongSupplier ownTerm) {
         if (!enabled || ownTerm.getAsLong() > term) {
             return false;
@@ -118,12 +118,12 @@ final class ReadLease {
         return true;
     }
 
-    /** How long a vote must be withheld, also one for this member itself. Call it after the vote has raised the term. */
+    /** Returns how long a vote must be withheld, also one for this member itself. Call it after the vote has raised the term. */
     synchronized Duration voteDelay() {
         return remaining(promisedAt);
     }
 
-    /** On the leader, before it sends anything. Empty if it wants no lease. */
+    /** Begins a request for a lease, unless leases are off or suspended. The leader calls this before it sends anything. */
     synchronized Optional<Request> request(long term, long configuration) {
         if (!isActive()) {
             return Optional.empty();
@@ -132,7 +132,7 @@ final class ReadLease {
         return Optional.of(new Request(term, configuration, requestedAt));
     }
 
-    /** A majority has promised. The leader counts without a promise, since its own vote ends its term. */
+    /** Takes the lease, once a majority has promised. */
     synchronized void granted(Request request) {
         Invariant.check(!ticker.since(request.sentAt).isNegative(), "a lease would begin after its promises");
         if (isActive()) {

@@ -46,12 +46,12 @@ public interface Replicator extends AutoCloseable {
 
     Status status();
 
-    /** Empty for an implementation without a log on disk. */
+    /** Returns the queue length and the latencies of the log. An implementation without a disk reports that it is idle. */
     default Load load() {
         return Load.idle();
     }
 
-    /** The newest feature level that all members support. Fails while one of them does not respond. */
+    /** Returns the newest feature level that all members support. Fails while one of them does not respond. */
     CompletableFuture<Integer> commonFeatureLevel();
 
     /** Changes one member. One change at a time; completes when the change is committed. */
@@ -78,7 +78,6 @@ public interface Replicator extends AutoCloseable {
         CompletableFuture<Bytes> respond(Bytes question);
     }
 
-    /** One membership change. */
     sealed interface MemberChange {
         /**
          * A node without data joins, replacing its earlier incarnation or an {@linkplain StateMachine#unstarted

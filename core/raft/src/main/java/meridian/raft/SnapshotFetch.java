@@ -52,7 +52,7 @@ public final class SnapshotFetch implements AutoCloseable {
         }
     }
 
-    /** The folder of a complete snapshot that was not installed before a crash. */
+    /** Returns the folder of a complete snapshot that was not installed before a crash. */
     Optional<Path> leftover() {
         return disk.exists(complete) ? Optional.of(complete) : Optional.empty();
     }

@@ -19,13 +19,13 @@ public interface StateMachine {
      */
     List<Bytes> apply(Entry entry);
 
-    /** The log reached this position with an entry that holds no commands. */
+    /** Advances the applied position past an entry that holds no commands. */
     void skip(Position position);
 
-    /** The last position applied; after a restart the log continues after it. */
+    /** Returns the last position applied; after a restart the log continues after it. */
     Position applied();
 
-    /** The position up to which the state would survive a crash: the log before it may be truncated. */
+    /** Returns the position up to which the state would survive a crash: the log before it may be truncated. */
     Position durable();
 
     /** Makes the applied state durable. Blocks; applying continues meanwhile. */
@@ -42,17 +42,17 @@ public interface StateMachine {
         return List.of();
     }
 
-    /** The kinds of commands that the group uses: a node whose version does not support them all cannot take part. */
+    /** Returns the feature level that the group uses. A node whose version does not support it cannot take part. */
     default int featureLevel() {
         return 1;
     }
 
-    /** The highest {@link #featureLevel} that this version supports. */
+    /** Returns the highest {@link #featureLevel} that this version supports. */
     default int newestFeatureLevel() {
         return 1;
     }
 
-    /** How the state is encrypted on disk, and therefore its log too. */
+    /** Returns how the state is encrypted on disk, and therefore its log too. */
     default Encryption encryption() {
         return Encryption.NONE;
     }

@@ -45,7 +45,7 @@ public final class LogCheck {
         }
     }
 
-    /** Call when the log is no longer written. Ratis' last truncation or write may not be on disk yet. */
+    /** Syncs the closed log, whose last truncation or write may not be on disk yet, and records its checksums. */
     public void afterStop() {
         ByteWriter out = new ByteWriter(1024);
         List<Path> all = disk.list(files);
@@ -101,7 +101,10 @@ public final class LogCheck {
         }
     }
 
-    /** Only the segment that was being written can be torn: the others were closed after their last fsync. */
+    /**
+     * Removes an incomplete entry from the end of a segment. Only the segment that was being written can be torn: the others were
+     * closed after their last fsync.
+     */
     private void cutOff(Path segment, byte[] content, int length) {
         if (!name(segment).startsWith(OPEN_SEGMENT)) {
             throw damaged(segment, "an entry is incomplete, at byte " + length);
