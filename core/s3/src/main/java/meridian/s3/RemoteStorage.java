@@ -12,7 +12,7 @@ import java.util.Optional;
 public interface RemoteStorage {
     long END = Long.MAX_VALUE;
 
-    /** Atomic and durable. */
+    /** Stores the file under the name, atomically and durably. */
     void put(String name, Path file);
 
     void put(String name, byte[] content);
@@ -20,7 +20,7 @@ public interface RemoteStorage {
     /** @param to exclusive, or {@link #END} */
     Optional<InputStream> open(String name, long from, long to);
 
-    /** All names, sorted. */
+    /** Returns the names of all files, sorted. */
     List<String> names();
 
     /** Does nothing if it does not exist. */

@@ -42,7 +42,7 @@ public record S3Client(
     private static final Backoff BACKOFF =
             new Backoff(Duration.ofMillis(200), Duration.ofSeconds(5), Machine.randomness());
 
-    /** For a provider without regions. It never retries. */
+    /** Creates a client for a provider without regions. It never retries. */
     public S3Client(URI endpoint, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
         this(endpoint, SigV4.ANY_REGION, key, tls, timeout, 1);
     }

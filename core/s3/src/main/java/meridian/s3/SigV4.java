@@ -49,7 +49,7 @@ public final class SigV4 {
         this.key = derived;
     }
 
-    /** A presigned URL for this one request, valid for a limited time. */
+    /** Returns a presigned URL for this one request, valid for a limited time. */
     public static String presign(
             AccessKey key,
             String region,
