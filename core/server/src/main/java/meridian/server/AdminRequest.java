@@ -61,7 +61,7 @@ public record AdminRequest(
                 client.certificateName());
     }
 
-    /** An estimate of its memory. */
+    /** Estimates the bytes of memory that the request occupies. */
     public long size() {
         return headers.entrySet().stream()
                         .mapToLong(each -> HEADER_OVERHEAD_BYTES
@@ -72,12 +72,12 @@ public record AdminRequest(
                 + 2L * (path.length() + query.length() + body.length());
     }
 
-    /** The token in the header {@code Authorization}, which some clients send bare. */
+    /** Returns the token in the header {@code Authorization}, which some clients send bare. */
     public static String token(String authorization) {
         return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : authorization;
     }
 
-    /** The caller's token, if any. */
+    /** Returns the caller's token, if any. */
     public Optional<String> token() {
         return header("authorization").map(AdminRequest::token).or(this::tokenOfBrowser);
     }
@@ -96,7 +96,7 @@ public record AdminRequest(
         return Optional.ofNullable(headers.get(name));
     }
 
-    /** A query parameter. */
+    /** Returns the first value of a query parameter. */
     public Optional<String> parameter(String name) {
         return Optional.ofNullable(
                         new QueryStringDecoder(query, false).parameters().get(name))

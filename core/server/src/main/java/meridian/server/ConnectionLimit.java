@@ -53,7 +53,7 @@ public final class ConnectionLimit {
         }
     }
 
-    /** One connection of the port. */
+    /** A connection's place within the limit. */
     public final class Connection {
         private final Channel channel;
         private Client client;
@@ -65,7 +65,7 @@ public final class ConnectionLimit {
             this.client = client;
         }
 
-        /** It has sent a valid request, and is no longer evictable. */
+        /** Protects the connection from eviction, because it has sent a valid request. */
         public void requested() {
             if (isSilent) {
                 synchronized (ConnectionLimit.this) {
@@ -94,7 +94,7 @@ public final class ConnectionLimit {
         return admit(channel, block, false);
     }
 
-    /** As above for a trusted proxy, which has no per-client limit. */
+    /** Admits the connection of a trusted proxy, to which the limit per client does not apply. */
     public @Nullable Connection admitProxy(Channel channel) {
         return admit(channel, AddressBlock.UNKNOWN, true);
     }
@@ -206,7 +206,7 @@ public final class ConnectionLimit {
         return count;
     }
 
-    /** The number of refused connections. */
+    /** Returns the number of refused connections. */
     public synchronized long refused() {
         return refused;
     }

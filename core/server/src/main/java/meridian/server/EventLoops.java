@@ -144,7 +144,7 @@ public final class EventLoops implements AutoCloseable {
         return all;
     }
 
-    /** The loop that runs the caller, so that what belongs to a connection stays on the connection's thread. */
+    /** Returns the loop that runs the caller, so that what belongs to a connection stays on the connection's thread. */
     public EventLoop current() {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
@@ -188,12 +188,12 @@ public final class EventLoops implements AutoCloseable {
         return kernel.datagrams.get();
     }
 
-    /** The timeout for unacknowledged data, in milliseconds; only if the kernel supports it. */
+    /** Returns the socket option that limits how many milliseconds data may stay unacknowledged, if the kernel supports it. */
     public Optional<ChannelOption<Integer>> userTimeout() {
         return Optional.ofNullable(kernel.userTimeout);
     }
 
-    /** Whether several sockets can share a port, with the kernel balancing between them. */
+    /** Returns whether several sockets can share a port, with the kernel balancing between them. */
     public boolean sharesPorts() {
         return kernel.userTimeout != null;
     }

@@ -128,7 +128,7 @@ public final class Listener implements AutoCloseable {
     }
 
     /**
-     * As above for a protocol without TLS that uses a port for both TCP and UDP.
+     * Binds a port for both TCP and UDP, without TLS, as soon as it is free.
      *
      * @param datagrams must be sharable
      */
@@ -195,7 +195,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** Why the port is not bound yet. */
+    /** Returns why the port is not bound yet. */
     public Optional<String> bindError() {
         return bindError;
     }
@@ -213,7 +213,7 @@ public final class Listener implements AutoCloseable {
         acceptBeforeTls(client -> startTls(client, next));
     }
 
-    /** For a protocol that begins in plaintext. It must call {@link #startTls} before it reads. */
+    /** Accepts connections for a protocol that begins in plaintext. Its handler must call {@link #startTls} before it reads. */
     public synchronized void acceptBeforeTls(Consumer<Client> next) {
         handler = next;
         if (server != null) {
@@ -276,7 +276,7 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** With the port that the kernel chose, if the configured one was 0. */
+    /** Returns the address, with the port that the kernel chose if the configured one was 0. */
     public Address address() {
         Channel bound = server;
         return bound == null

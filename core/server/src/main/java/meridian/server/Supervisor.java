@@ -64,9 +64,9 @@ public final class Supervisor implements AutoCloseable {
      */
     public record Settings(String name, long memoryBytesMax, Duration pollInterval) {}
 
-    /** Called by the supervisor's thread, which is interrupted when the supervisor is closed. */
+    /** The program to supervise. The supervisor's thread calls it, and is interrupted when the supervisor is closed. */
     public interface Program {
-        /** Called before each start. It may wait until the program can be started. */
+        /** Returns the command line for the next start. It may wait until the program can be started. */
         List<String> command() throws InterruptedException;
 
         /** A program that overrides this must itself ensure that the process exits with the node. */

@@ -20,18 +20,18 @@ public interface Fields {
 
     <T> Optional<T> optional(String name, Kind<T> kind, String meaning);
 
-    /** A list, or a single value as a list of one; empty if the key is absent. */
+    /** Reads a list. A single value counts as a list of one, and an absent key as an empty list. */
     <T> List<T> values(String name, Kind<T> kind, String meaning);
 
     /** @param fallback the default: comma-separated values, or an empty string for none */
     <T> List<T> values(String name, Kind<T> kind, String fallback, String meaning);
 
-    /** A group that always exists, if only with its defaults; it must not have required keys. */
+    /** Reads a group that always exists, if only with its defaults. It must not have required keys. */
     <T> T group(String name, Part<T> part, String meaning);
 
     <T> Optional<T> optionalGroup(String name, Part<T> part, String meaning);
 
-    /** As above, but it may also be {@code true} for its defaults, or {@code false}. */
+    /** Reads an optional group that may also be written as {@code true}, for its defaults, or as {@code false}. */
     <T> Optional<T> groupOrSwitch(String name, Part<T> part, String meaning);
 
     <T> List<T> groups(String name, Part<T> part, String meaning);
@@ -50,7 +50,7 @@ public interface Fields {
      */
     void check(boolean condition, String name, String problem);
 
-    /** Where relative paths start. */
+    /** Returns the folder against which relative paths are resolved. */
     Path folder();
 
     /**

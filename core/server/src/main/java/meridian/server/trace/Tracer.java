@@ -11,7 +11,7 @@ public interface Tracer extends AutoCloseable {
     /** The header of W3C Trace Context. */
     String TRACEPARENT = "traceparent";
 
-    /** For a request that this process serves, as a child of the sender's span. */
+    /** Starts the span of a request that this process serves, as a child of the sender's span. */
     Span begin(String name, @Nullable String traceparent);
 
     /** Flushes pending spans. */
@@ -20,7 +20,7 @@ public interface Tracer extends AutoCloseable {
 
     /** An in-flight request. */
     interface Span {
-        /** The header to propagate downstream. */
+        /** Returns the header to propagate downstream. */
         String traceparent();
 
         boolean isSampled();
