@@ -223,7 +223,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 ATTEMPTS_MAX);
     }
 
-    /** If the original regions or zones are missing, uses the available ones. */
+    /** Places a space from a backup in this cluster. If its regions or zones are missing, it uses the available ones. */
     private Space restored(Space old, List<Site> sites, SpaceHealth survey) {
         String home = sites.stream().anyMatch(each -> each.region().equals(old.home()))
                 ? old.home()
@@ -248,7 +248,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                                 VoterPlacement.DOMAINS, old.replication().sharded(), false, old.hasReadLeases()));
     }
 
-    /** One in each failure domain. */
+    /** Returns the first configuration of a Paxos space, with one acceptor in each failure domain. */
     private static Configuration acceptors(List<NodeId> voters, List<Member> founders) {
         return new Configuration(
                 1,
@@ -261,7 +261,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 List.of());
     }
 
-    /** Only from the preceding epoch. */
+    /** Stores the next configuration of a Paxos space, on the condition that the space is in the preceding epoch. */
     CompletableFuture<Reply<Boolean>> advance(int number, Configuration next) {
         return change(
                 catalogue -> catalogue.with(catalogue
@@ -295,7 +295,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 "another space has port " + port);
     }
 
-    /** Responsive nodes near the home region. */
+    /** Chooses voters among the responsive nodes, and prefers those near the home region. */
     private List<NodeId> voters(VoterPlacement placement, SpaceHealth survey) {
         List<Member> members = first.members();
         Map<NodeId, Long> replicas = new HashMap<>();
@@ -334,7 +334,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 : change(release, ATTEMPTS_MAX);
     }
 
-    /** Unless the catalogue has changed meanwhile. */
+    /** Replaces the catalogue, unless it has changed meanwhile. */
     CompletableFuture<Reply<Boolean>> replace(Catalogue expected, Catalogue next) {
         return change(
                 catalogue -> {
@@ -363,7 +363,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 : catalogue.with(group.withHome(region));
     }
 
-    /** All voting members vote in the default space, so only its leader moves. */
+    /** Changes a space's home region. All voting members vote in the default space, so only its leader moves. */
     CompletableFuture<Reply<Boolean>> setHome(String name, String region, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {

@@ -50,7 +50,7 @@ record Group(
         }
     }
 
-    /** A new group. */
+    /** Creates the entry of a new group, which has no children. */
     Group(int number, int space, KeyRange range, String home, int parent, List<Member> founders) {
         this(number, space, range, home, parent, List.of(), founders, new Assignment(Member.voters(founders)));
     }

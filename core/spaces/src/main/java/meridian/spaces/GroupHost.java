@@ -99,7 +99,7 @@ final class GroupHost {
         }
     }
 
-    /** Empty while this node cannot serve it. */
+    /** Returns the space, or nothing while this node cannot serve it. */
     Optional<OpenSpace> space(int number) {
         return Optional.ofNullable(ready.get(number));
     }
@@ -124,17 +124,17 @@ final class GroupHost {
         return all;
     }
 
-    /** From the last census, which is taken only while there are groups that not all nodes have. */
+    /** Returns the nodes' last reports. They are collected only while there are groups that not all nodes have. */
     SpaceHealth health() {
         return new SpaceHealth(first.catalogue(), received);
     }
 
-    /** Why the last reconciliation of a group has failed. */
+    /** Returns why the last reconciliation of a group has failed. */
     Map<Integer, String> errors() {
         return errors;
     }
 
-    /** Called by one thread. Returns the time until the next step. */
+    /** Opens, reconciles and closes groups according to the catalogue, always on the same thread. Returns the time until the next step. */
     Duration step() {
         Catalogue catalogue = first.catalogue();
         stores.withdraw(catalogue::isDeleted);
@@ -233,7 +233,7 @@ final class GroupHost {
                                 .collect(Collectors.toMap(node -> node, node -> measured.getOrDefault(node, STEP))));
     }
 
-    /** Called after the last step. */
+    /** Closes all groups. No {@link #step} may follow. */
     CompletableFuture<?> close() {
         stores.withdraw(_ -> true);
         system.group.close();

@@ -59,7 +59,7 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
         return next;
     }
 
-    /** The nodes to which a replica is being copied. Each receives one at a time. */
+    /** Returns the nodes to which a replica is being copied. Each receives one at a time. */
     Set<NodeId> receiving(Catalogue catalogue, Map<Integer, Set<NodeId>> groups) {
         return catalogue.assigned().stream()
                 .filter(group -> alive.containsAll(group.voters()))
@@ -69,7 +69,7 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
                 .collect(Collectors.toCollection(HashSet::new));
     }
 
-    /** Whether these voters meet the rules, so that none of them would be moved. */
+    /** Returns whether these voters meet the rules, so that none of them would be moved. */
     boolean keeps(VoterPlacement placement, Set<NodeId> voters) {
         return placement.isMetBy(sites.stream()
                         .filter(site -> voters.contains(site.node()))

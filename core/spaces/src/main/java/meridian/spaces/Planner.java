@@ -72,7 +72,7 @@ final class Planner {
                 : next;
     }
 
-    /** A sealed group gets no new decision, so any replica's report suffices. */
+    /** Returns whether the parent of a split can be retired. A sealed group gets no new decision, so any replica's report suffices. */
     private static boolean isObsolete(Group group, SpaceHealth health) {
         return group.isSplitting()
                 && group.children().stream()
@@ -93,7 +93,7 @@ final class Planner {
         return space.with(new Replication(space.replication().copies(), true, full, space.hasReadLeases()));
     }
 
-    /** The shards that should be split, the largest first. */
+    /** Returns the shards that should be split, the largest first. */
     List<Group> oversized(SpaceHealth health) {
         Catalogue catalogue = health.catalogue();
         return catalogue.spaces().stream()

@@ -52,7 +52,7 @@ final class Reconciler {
         this.recovery = recovery;
     }
 
-    /** Called on the group's leader about once a second, after the previous step has finished. */
+    /** Takes the next step. The group's leader calls this about once a second, after the previous step has finished. */
     CompletableFuture<?> step(Catalogue catalogue, long term) {
         if (term != lastTerm) {
             lastTerm = term;
@@ -108,7 +108,7 @@ final class Reconciler {
                 .orElse(true);
     }
 
-    /** Former nodes of the cluster, and replicas that are not wanted and no longer vote. */
+    /** Returns the members to remove: former nodes of the cluster, and replicas that are not wanted and no longer vote. */
     private Stream<Address> unwanted(Catalogue catalogue) {
         Store.Members members = members();
         Set<NodeId> voting = Member.voters(members.started());
@@ -126,7 +126,10 @@ final class Reconciler {
         return first.members().stream().anyMatch(each -> each.peer().equals(peer));
     }
 
-    /** Only by the current catalogue: leaders with different ones would undo each other's steps. */
+    /**
+     * Takes a step towards the wanted voters. It first reads the current catalogue, since leaders with different ones would undo each
+     * other's steps.
+     */
     private CompletableFuture<?> moveVote(Catalogue catalogue) {
         Set<NodeId> wanted = catalogue.votersOf(number);
         if (wanted.isEmpty()
@@ -160,7 +163,10 @@ final class Reconciler {
                 .orElse(NOTHING);
     }
 
-    /** Never the leader: Ratis would stall its writers. And only based on the system group's current state. */
+    /**
+     * Removes a member if the current catalogue confirms that it is unwanted. The leader hands over instead of removing itself, which
+     * would stall its writers.
+     */
     private CompletableFuture<?> remove(Address peer, Catalogue catalogue) {
         if (peer.equals(first.raft().self().peer())) {
             return survey(catalogue, (survey, status) -> handOver(survey, status, each -> isNode(each.peer())));

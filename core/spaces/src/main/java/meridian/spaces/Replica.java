@@ -9,13 +9,13 @@ interface Replica extends AutoCloseable {
 
     GroupControl control();
 
-    /** Called at every step; writes to the disk when the setting has changed. */
+    /** Switches read leases on or off. It is called at every step, and writes to the disk when the setting has changed. */
     void setReadLeases(boolean enabled);
 
-    /** Whether its log has seen its removal from the group. */
+    /** Returns whether its log has seen its removal from the group. */
     boolean isRemoved();
 
-    /** Whether its log has stopped by itself. */
+    /** Returns whether its log has stopped by itself. */
     boolean isStopped();
 
     @Override

@@ -18,7 +18,7 @@ public interface Spaces {
     /** The system group's space. */
     String DEFAULT = "default";
 
-    /** The resource kind of a space's keys in permissions. */
+    /** Returns the resource kind of a space's keys in permissions. */
     static String kindOf(String space) {
         return space.equals(DEFAULT) ? Permission.KEYS : Space.KIND_PREFIX + space;
     }
@@ -65,28 +65,31 @@ public interface Spaces {
 
     CompletableFuture<SurveyResponse> survey();
 
-    /** Of the spaces that are {@link #isVisible visible}. The bounds of shards are derived from keys, so only root gets them. */
+    /**
+     * Reports the state of the spaces that are {@link #isVisible visible} to the caller. The bounds of shards are derived from keys,
+     * so only root gets them.
+     */
     CompletableFuture<SurveyResponse> survey(Caller caller);
 
     static boolean isVisible(String name, Authorizer user) {
         return name.equals(DEFAULT) || user.hasAny(kindOf(name));
     }
 
-    /** Whether a majority has not reached the member for {@code spaces.replace-after}, so that its replicas are replaced. */
+    /** Returns whether a majority has not reached the member for {@code spaces.replace-after}, so that its replicas are replaced. */
     boolean isLost(NodeId member);
 
-    /** Whether it is in this node's catalogue. */
+    /** Returns whether this node's catalogue has the space. */
     boolean exists(String name);
 
     /** Reports the spaces that this node can serve, now and later. */
     void listen(Listener listener);
 
-    /** Called on a thread that may block. */
+    /** Learns when spaces open and close on this node. Its methods may block. */
     interface Listener {
         /** @param port on which this node is to serve it; 0 for none */
         void opened(String name, Store store, int port);
 
-        /** Its store is closed when this returns. */
+        /** Announces that the space's store will be closed when this returns. */
         void closing(String name);
     }
 }

@@ -14,7 +14,8 @@ sealed interface VoteChange {
     record Demote(NodeId node) implements VoteChange {}
 
     /**
-     * A working voter keeps its vote until all wanted ones work. Those that do not work lose theirs first.
+     * Returns the next step, if one is possible now. A working voter keeps its vote until all wanted ones work. Those that do not work
+     * lose theirs first.
      *
      * @param ready the members that respond and have caught up
      */
