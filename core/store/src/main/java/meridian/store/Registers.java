@@ -20,9 +20,9 @@ public interface Registers {
     /** Users, with the permissions on these keys, as this node knows them. */
     Access access();
 
-    /** Size of keys and values, as last reported by an acceptor. */
+    /** Returns the size of all keys and values, as an acceptor last reported it. */
     long bytes();
 
-    /** Whether a quorum responded to the last probe. */
+    /** Returns whether a quorum responded to the last probe. */
     boolean hasQuorum();
 }

@@ -43,7 +43,7 @@ public final class ReplicatedStore implements Store {
     private final StoreEngine engine;
     private final Caller caller;
 
-    /** False by default even for the node, which acts for clients, as in elections and change feeds. */
+    /** System keys are hidden by default even from the node, which acts for clients in elections and change feeds. */
     private final boolean seesSystemKeys;
 
     private ReplicatedStore(StoreEngine engine, Caller caller) {
@@ -60,7 +60,7 @@ public final class ReplicatedStore implements Store {
         return new ReplicatedStore(engine, Caller.NODE, true);
     }
 
-    /** For the node itself, which has all permissions. */
+    /** Creates the store for the node itself, which has all permissions. */
     ReplicatedStore(
             StoreMachine machine,
             Replicator replicator,
@@ -84,7 +84,7 @@ public final class ReplicatedStore implements Store {
         return open(machine, replicator, config, AccessConfig.DEFAULT, clock, ticker, randomness);
     }
 
-    /** As above, with other login limits and timeouts. */
+    /** Creates and starts a store with the given limits and timeouts for logins. */
     public static ReplicatedStore open(
             StoreMachine machine,
             Replicator replicator,
@@ -101,8 +101,8 @@ public final class ReplicatedStore implements Store {
     }
 
     /**
-     * As above, for a further group. A node may have many, so its timer is a virtual thread. It never chooses a feature
-     * level: see {@link GroupControl#adoptFeatureLevel}.
+     * Creates and starts the store of a group other than the system group. A node may have many, so its timer is a virtual thread. It
+     * never chooses a feature level: see {@link GroupControl#adoptFeatureLevel}.
      */
     public static ReplicatedStore openSecondary(
             StoreMachine machine, Replicator replicator, StoreConfig config, AccessConfig access, Environment ports) {
@@ -128,7 +128,7 @@ public final class ReplicatedStore implements Store {
         return new ReplicatedAccounts(this, engine.reader, engine.logins, engine.randomness, caller);
     }
 
-    /** Whether access control is on in this node's state. */
+    /** Returns whether access control is on in this node's state. */
     boolean requiresLogin() {
         return !(caller instanceof Caller.Node)
                 && (engine.machine.access().enabled() || caller instanceof Caller.Unauthenticated);
@@ -165,7 +165,10 @@ public final class ReplicatedStore implements Store {
         engine.outboxRefusal = Optional.of(reason);
     }
 
-    /** The node goes on reading its system keys, without which it could not even report its status. */
+    /**
+     * Refuses a read if this replica differs from the majority. The node goes on reading its system keys, without which it could not
+     * even report its status.
+     */
     private <T> CompletableFuture<Reply<T>> unlessDiverged(Supplier<CompletableFuture<Reply<T>>> read) {
         return engine.machine.isDiverged() && !seesSystemKeys
                 ? CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.STOPPED, StoreMachine.DIVERGED))
@@ -208,7 +211,7 @@ public final class ReplicatedStore implements Store {
         return engine.reader.age();
     }
 
-    /** For the store's owner. */
+    /** Returns the operations that are reserved for the store's owner. */
     public GroupControl control() {
         return new GroupControl(this, engine);
     }
@@ -383,14 +386,14 @@ public final class ReplicatedStore implements Store {
         }
     }
 
-    /** For local operations, which also work without a leader: checks the local state. */
+    /** Authorizes an operation against the local state, so that it also works without a leader. */
     private void require(Function<StoreAuthorizer, Optional<StoreError>> need) {
         need.apply(localAuthorizer()).ifPresent(error -> {
             throw new NotPermitted(error);
         });
     }
 
-    /** For operations that are neither a log command nor a view read: checks a linearizable state. */
+    /** Authorizes an action against a linearizable state, and then runs it. Commands and reads of a view do not need this. */
     <T> CompletableFuture<Reply<T>> ifAllowed(
             Function<StoreAuthorizer, Optional<StoreError>> need, Supplier<CompletableFuture<Reply<T>>> action) {
         return caller instanceof Caller.Node

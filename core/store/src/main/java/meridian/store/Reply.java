@@ -19,7 +19,7 @@ public sealed interface Reply<T> {
     /** The store rejected the request and changed nothing. */
     record Refused<T>(StoreError error) implements Reply<T> {}
 
-    /** Not applied, and never will be: safe to retry. */
+    /** The request was not applied and never will be, so it is safe to retry. */
     record NotApplied<T>(Refusal refusal, String message) implements Reply<T> {}
 
     /** Unknown outcome: it may have been applied, or may still be. */
@@ -27,7 +27,7 @@ public sealed interface Reply<T> {
 
     /** @param revision the revision of the state that was read; for a write, the write's own */
     record Header(long revision, long term) {
-        /** For replies that needed no state. */
+        /** The header of a reply that needed no state. */
         public static final Header NONE = new Header(0, 0);
     }
 
@@ -61,7 +61,7 @@ public sealed interface Reply<T> {
         };
     }
 
-    /** The same failure with another result type. Not for a successful reply. */
+    /** Returns the same failure with another result type. It throws for a successful reply. */
     default <R> Reply<R> failure() {
         return map(done -> {
             throw new IllegalStateException("it was done: " + done);

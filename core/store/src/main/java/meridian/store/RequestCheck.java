@@ -28,7 +28,7 @@ public final class RequestCheck {
         return isKeyless(query.range()) ? Optional.of(new StoreError.EmptyKey()) : Optional.empty();
     }
 
-    /** Why the transaction must not write one of its keys. */
+    /** Returns why the transaction must not write one of its keys. */
     public static Optional<String> invalidPut(Transaction transaction, Caller caller, Optional<String> outboxRefusal) {
         return transaction.anyPut(SystemKeys.ALL::contains)
                 ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
@@ -43,7 +43,7 @@ public final class RequestCheck {
                 : Optional.empty();
     }
 
-    /** Deeper nesting could not be decoded from the log. */
+    /** Refuses a transaction that is nested too deeply to be decoded from the log. */
     private static Optional<StoreError> tooDeep(Transaction transaction, int depth) {
         if (depth > TransactionCodec.NESTING_MAX) {
             return Optional.of(new StoreError.TooManyOperations(depth, TransactionCodec.NESTING_MAX));
@@ -55,7 +55,10 @@ public final class RequestCheck {
                 .findFirst();
     }
 
-    /** Each list counts for itself; a nested transaction gets what the longest list around it leaves. */
+    /**
+     * Refuses a transaction with too many operations. Each list counts for itself; a nested transaction gets what the longest list
+     * around it leaves.
+     */
     private Optional<StoreError> tooMany(Transaction transaction, int left) {
         int count = Math.max(
                 transaction.comparisons().size(),

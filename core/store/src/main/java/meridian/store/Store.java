@@ -23,14 +23,14 @@ import meridian.raft.UnstartedMember;
  */
 public interface Store extends AutoCloseable {
     /**
-     * The same store for a caller: forbidden requests are refused with {@link StoreError.AccessRefused}, or with {@link
+     * Returns the same store for a caller: forbidden requests are refused with {@link StoreError.AccessRefused}, or with {@link
      * NotPermitted} where there is no reply. The unbound store has all permissions.
      */
     Store as(Caller caller);
 
     /**
-     * The same store for a client that may cancel its request or time out. A canceled request stops waiting for locked keys; an attempt
-     * in progress may still be applied.
+     * Returns the same store for a client that may cancel its request or time out. A canceled request stops waiting for locked keys;
+     * an attempt in progress may still be applied.
      */
     default Store withCancellation(BooleanSupplier isCanceled) {
         return this;
@@ -38,38 +38,33 @@ public interface Store extends AutoCloseable {
 
     Accounts accounts();
 
-    /**
-     * Whether changes are ordered by revision, as watches and past revisions require. A Paxos space has no log.
-     */
+    /** Returns whether changes are ordered by revision, as watches and past revisions require. A Paxos space has no log. */
     default boolean hasLog() {
         return true;
     }
 
-    /** Whether it has leases, and so locks and elections. They require a single log. */
+    /** Returns whether it has leases, and so locks and elections. They require a single log. */
     default boolean hasLeases() {
         return hasLog();
     }
 
-    /** As {@link Accounts#mayUse(Permission.Action, KeyRange, long)}, for the keys of this space. */
+    /** Checks a permission on the keys of this space: see {@link Accounts#mayUse(Permission.Action, KeyRange, long)}. */
     default CompletableFuture<Reply<Boolean>> mayUse(Permission.Action action, KeyRange range, long lease) {
         return accounts().mayUse(action, range, lease);
     }
 
-    /** All steps of the transaction happen at one revision, or none does. */
+    /** Executes a transaction. All its steps happen at one revision, or none does. */
     default CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction) {
         return transact(transaction, Urgency.AT_ONCE);
     }
 
-    /** As above, for a transaction that may be able to wait for other writes. */
+    /** Executes a transaction. The urgency says whether it may wait to share a log entry with other writes. */
     CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction, Urgency urgency);
 
-    /** Linearizable, and not applied while there is no leader, unless the query is serializable. */
+    /** Reads a range of keys. Unless the query is serializable, the read is linearizable, and fails while there is no leader. */
     CompletableFuture<Reply<Result.Read>> read(RangeQuery query);
 
-    /**
-     * As {@link #read(RangeQuery)}, but may miss writes within this time before the call, so that the node can reuse a
-     * recent read barrier.
-     */
+    /** Reads a range, but may miss the writes within {@code lag} before the call, so that the node can reuse a recent read barrier. */
     CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag);
 
     /** Staleness bound: all writes acknowledged longer ago than this are in this node's state. Empty if unknown. */
@@ -78,7 +73,7 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Bounded staleness: reads this node's state if it is recent enough, otherwise as {@link #read(RangeQuery)}.
+     * Reads this node's state if it is at most {@code maxAge} old, and otherwise reads linearizably.
      *
      * @param query not serializable
      */
@@ -88,7 +83,10 @@ public interface Store extends AutoCloseable {
                 .thenApply(reply -> reply.map(read -> new RecentRead(read, age.orElse(Duration.ZERO))));
     }
 
-    /** The first keys of a range in this node's state. Read on the caller's thread, in a time that does not depend on how many follow. */
+    /**
+     * Reads the first keys of a range from this node's state. It runs on the caller's thread, in a time that does not depend on how
+     * many follow.
+     */
     default CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
         return read(RangeQuery.of(range).withLimit(limit).asSerializable())
                 .thenApply(reply -> reply.map(Result.Read::keyValues));
@@ -97,7 +95,6 @@ public interface Store extends AutoCloseable {
     /** From now on this node refuses clients' messages for the {@link Outbox}, because nothing would send them. */
     default void closeOutbox(String reason) {}
 
-    /** For interactive browsing. */
     KeyBrowser browser();
 
     /** Discards all history before the revision. */
@@ -125,10 +122,10 @@ public interface Store extends AutoCloseable {
     /** Raises, clears or lists alarms. */
     CompletableFuture<Reply<List<Alarm>>> alarm(AlarmChange change);
 
-    /** The hash of everything a client can read at the revision (0: the newest); equal on all replicas. */
+    /** Returns the hash of everything a client can read at the revision (0: the newest); equal on all replicas. */
     CompletableFuture<Reply<HashResult>> hash(long revision);
 
-    /** A copy of the whole state, to be streamed and closed. Blocks. */
+    /** Returns a copy of the whole state, which the caller must close. It blocks. */
     StateMachine.Snapshot snapshot();
 
     /** Frees unused disk space. Blocks; reads and writes continue. */
@@ -136,12 +133,12 @@ public interface Store extends AutoCloseable {
 
     StoreStatus status();
 
-    /** A cheap subset of the status that does not access the disk. */
+    /** Returns the group's status. Unlike {@link #status} it does not access the disk. */
     default Replicator.Status group() {
         return status().group();
     }
 
-    /** As {@link #group}. */
+    /** Returns the revision of the users and roles, without accessing the disk. */
     default long accessRevision() {
         return status().accessRevision();
     }

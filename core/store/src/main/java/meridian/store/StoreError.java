@@ -59,7 +59,7 @@ public sealed interface StoreError {
     /** The replicas were found to differ; the group does not accept writes. */
     record Corrupt() implements StoreError {}
 
-    /** Not all members support it yet: see {@link FeatureLevel}. */
+    /** The request needs a {@link FeatureLevel} that the cluster does not use yet. */
     record FeatureLevelTooLow(int needed, int current) implements StoreError {}
 
     /** An error of one group that the routing node retries. Clients never see it. */

@@ -44,7 +44,7 @@ public final class Submitter implements AutoCloseable {
     private final AtomicLong failed = new AtomicLong();
     private volatile boolean closed;
 
-    /** One attempt, as {@link Replicator#submit}. */
+    /** Makes one attempt to submit a command: see {@link Replicator#submit}. */
     @FunctionalInterface
     public interface Log {
         CompletableFuture<Outcome<Applied>> submit(Command command, Urgency urgency);
@@ -202,7 +202,7 @@ public final class Submitter implements AutoCloseable {
         return limit.max();
     }
 
-    /** The number of abandoned writes. */
+    /** Returns the number of abandoned writes. */
     long failed() {
         return failed.get();
     }

@@ -8,7 +8,10 @@ import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
-/** If all comparisons hold, the steps of {@code then} are done, else those of {@code otherwise}; all at one revision. */
+/**
+ * A conditional change of keys at one revision. If all comparisons hold, the steps of {@code then} are executed, else those of {@code
+ * otherwise}.
+ */
 public record Transaction(List<Comparison> comparisons, List<Operation> then, List<Operation> otherwise) {
     public static final Transaction EMPTY = new Transaction(List.of(), List.of(), List.of());
 
@@ -37,7 +40,7 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
         return all;
     }
 
-    /** The steps of all branches, including nested ones, in preorder. */
+    /** Visits the steps of all branches, including nested ones, in preorder. */
     public void forEachStep(Consumer<Operation> action) {
         for (List<Operation> steps : List.of(then, otherwise)) {
             for (Operation step : steps) {
@@ -49,7 +52,7 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
         }
     }
 
-    /** The same transaction on other keys. */
+    /** Returns the same transaction on other keys. */
     public Transaction map(UnaryOperator<Bytes> keys, UnaryOperator<KeyRange> ranges) {
         UnaryOperator<Operation> steps = step -> switch (step) {
             case Operation.Put put ->
@@ -78,7 +81,7 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
                 otherwise.stream().map(steps).toList());
     }
 
-    /** Whether a branch, taken or not, writes such a key. */
+    /** Returns whether a branch, taken or not, writes such a key. */
     boolean anyPut(Predicate<Bytes> test) {
         return anyStep(step -> switch (step) {
             case Operation.Put put -> test.test(put.key());

@@ -17,23 +17,24 @@ public interface Watcher extends AutoCloseable {
      */
     Batch poll(int maxBytes);
 
-    /** Whether {@link #poll} would return without reading the disk. */
+    /** Returns whether {@link #poll} would return without reading the disk. */
     boolean isReadyInMemory();
 
-    /** The revision the watcher was created at: its events are newer unless it asked for older ones. */
+    /** Returns the revision the watcher was created at: its events are newer unless it asked for older ones. */
     long createdRevision();
 
     /** Asks the watcher to advance to the current revision of its replicas. */
     default void sync() {}
 
     /**
-     * Whether it has yet to advance after {@link #sync}, or waits for its {@link #createdRevision}. Its owner keeps polling it when the listener is called.
+     * Returns whether it has yet to advance after {@link #sync}, or waits for its {@link #createdRevision}. Its owner keeps polling it
+     * when the listener is called.
      */
     default boolean isSyncing() {
         return false;
     }
 
-    /** Why the watcher was canceled; empty while it is active. */
+    /** Returns why the watcher was canceled; empty while it is active. */
     Optional<StoreError> ending();
 
     @Override
@@ -43,8 +44,8 @@ public interface Watcher extends AutoCloseable {
     record Batch(List<WatchEvent> events, long revision) {}
 
     /**
-     * Called when a watcher that returned an empty batch, or was never polled, has events or was canceled. May be
-     * called spuriously. Must not block.
+     * Learns that a watcher that returned an empty batch, or was never polled, has events or was canceled. It may be called
+     * spuriously, and must not block.
      */
     @FunctionalInterface
     interface Listener {

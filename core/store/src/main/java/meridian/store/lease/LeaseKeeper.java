@@ -78,7 +78,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Responder,
         }
     }
 
-    /** The number of leases that this node tracks as the leader. */
+    /** Returns the number of leases that this node tracks as the leader. */
     public int leases() {
         LeaseTerm current = leading;
         return current == null ? 0 : current.size();

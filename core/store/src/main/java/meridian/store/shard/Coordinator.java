@@ -201,7 +201,7 @@ final class Coordinator {
                 });
     }
 
-    /** Wait-die: it waits only for younger transactions, so there is no deadlock. */
+    /** Submits a command, and repeats it while only younger transactions hold its keys. */
     private <T> CompletableFuture<Reply<T>> submit(GroupClient group, ShardCommand<T> command) {
         return call.repeat(
                         () -> call.submit(group, command, Urgency.AT_ONCE),

@@ -53,7 +53,7 @@ final class GroupClient {
         return sealed;
     }
 
-    /** As the node itself. */
+    /** Submits a command with the permissions of the node itself. */
     <T> CompletableFuture<Reply<T>> submit(ShardCommand<T> command, Urgency urgency) {
         return submit(StoreCodec.encode(new StoreCommand.Shard(command)), command.result(), urgency);
     }
@@ -89,7 +89,7 @@ final class GroupClient {
         return attempt.whenComplete((outcome, _) -> record(node, outcome instanceof Outcome.Applied<?>));
     }
 
-    /** One attempt. */
+    /** Sends a query to one replica, without retrying. */
     <T> CompletableFuture<Reply<T>> query(Caller caller, Freshness freshness, Query<T> query) {
         if (router.layout().isRetired(number)) {
             return Replies.refused(new StoreError.Sealed());
@@ -128,7 +128,7 @@ final class GroupClient {
         return reply;
     }
 
-    /** The local replica, else the leader or the nearest one. Any replica passes a request on to its leader. */
+    /** Chooses the local replica, else the leader or the nearest one. Any replica passes a request on to its leader. */
     private NodeId choose(boolean needsLeader) {
         if (!failedAt.isEmpty()) {
             failedAt.values().removeIf(time -> router.ticker.since(time).compareTo(AVOIDED) > 0);

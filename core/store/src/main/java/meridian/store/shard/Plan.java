@@ -40,7 +40,7 @@ final class Plan {
     private final Layout.Keyspace home;
     private final Map<KeyRange, Route> routes = new HashMap<>(4);
 
-    /** In the order of their first use. */
+    /** The groups are in the order in which the transaction first uses them. */
     private final Map<GroupClient, Layout.Keyspace> groups = new LinkedHashMap<>(4);
 
     private final List<RangeQuery> pastReads = new ArrayList<>(0);
@@ -127,7 +127,7 @@ final class Plan {
                 : Optional.empty();
     }
 
-    /** They cannot change, so they are read before the transaction and take no locks. */
+    /** Returns the reads of past revisions. Their results cannot change, so they run before the transaction and take no locks. */
     List<RangeQuery> pastReads() {
         return pastReads;
     }
@@ -144,7 +144,10 @@ final class Plan {
         return isReadLater(step) || (step instanceof Operation.Read(RangeQuery query) && query.revision() > 0);
     }
 
-    /** The group of an unsharded space, which cannot hold locks; else one that has results to return, which may save a round. */
+    /**
+     * Chooses the anchor. It is the group of an unsharded space, which cannot hold locks; else one with results to return, which may
+     * save a round.
+     */
     GroupClient anchor() {
         List<Operation> steps = new ArrayList<>();
         transaction.forEachStep(steps::add);
@@ -159,7 +162,7 @@ final class Plan {
                 .orElseThrow();
     }
 
-    /** The groups whose results of these steps are not known in advance. */
+    /** Returns the groups whose results of these steps are not known in advance. */
     Set<GroupClient> withResults(List<Operation> steps) {
         return steps.stream()
                 .filter(step -> step instanceof Operation.Put put
@@ -216,7 +219,7 @@ final class Plan {
         };
     }
 
-    /** The steps of the branches that were taken, according to any part's result. */
+    /** Returns the steps of the branches that were taken, according to any part's result. */
     List<Operation> executed(Store.TransactionResult any) {
         List<Operation> steps = new ArrayList<>();
         join(transaction.branch(any.succeeded()), any.results(), step -> {

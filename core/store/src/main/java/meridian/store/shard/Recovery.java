@@ -42,7 +42,10 @@ public final class Recovery {
         this.state = state;
     }
 
-    /** Called about once a second on the group's leader, by one thread at a time. */
+    /**
+     * Starts to recover the locks, decisions and claims that are overdue. The group's leader calls this about once a second, on one
+     * thread at a time.
+     */
     public void step() {
         ShardState shard = state.get();
         Map<Object, Tracked> next = new HashMap<>();
@@ -75,7 +78,7 @@ public final class Recovery {
         tracked = next;
     }
 
-    /** Whether keys stay locked, because the anchor of their transaction is unavailable. */
+    /** Returns whether keys stay locked, because the anchor of their transaction is unavailable. */
     public boolean isStalled() {
         return stalled;
     }
@@ -104,8 +107,8 @@ public final class Recovery {
     }
 
     /**
-     * If the anchor took long for its part, the coordinator has learned of the commit only now. It must resolve first, because only the
-     * first resolution returns the results for its client.
+     * Gives the coordinator time to resolve a commit. If the anchor took long for its part, the coordinator has learned of the commit
+     * only now. It must resolve first, because only the first resolution returns the results for its client.
      */
     private CompletableFuture<Boolean> afterTimeout() {
         CompletableFuture<Boolean> due = new CompletableFuture<>();

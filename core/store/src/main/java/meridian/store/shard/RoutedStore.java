@@ -159,7 +159,7 @@ public final class RoutedStore implements Store {
         });
     }
 
-    /** The most common request needs no plan. */
+    /** Recognises a single unconditional put. This most common request needs no plan. */
     private static boolean isPlainPut(Transaction transaction) {
         return transaction.comparisons().isEmpty()
                 && transaction.otherwise().isEmpty()
@@ -390,7 +390,7 @@ public final class RoutedStore implements Store {
                                 "the alarm of a sharded space ends by itself, after deletes and a compaction")));
     }
 
-    /** For what etcd does on one member. */
+    /** Returns this node's replica, for the operations that etcd performs on a single member. */
     private Store localReplica(String feature) {
         requireUnsharded(feature);
         return router.replica(firstGroup().number)

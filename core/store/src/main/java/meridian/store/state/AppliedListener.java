@@ -9,8 +9,8 @@ import meridian.store.WatchEvent;
 /** Listener for state machine events. Called on the state machine's thread: it must not block. */
 public interface AppliedListener {
     /**
-     * Whether the next entry's events should include previous values, which costs an extra read. Called before each
-     * entry; the result may be stale when the entry is applied.
+     * Returns whether the next entry's events should include previous values, which costs an extra read. Called before each entry; the
+     * result may be stale when the entry is applied.
      */
     default boolean wantsPrevious() {
         return false;

@@ -10,7 +10,7 @@ import meridian.store.WatchEvent;
  * Used to convert between product formats while keeping revisions and versions.
  */
 public interface ContentSink {
-    /** One step of recreating the users, roles and permissions. */
+    /** Receives one of the changes that recreate the users, roles and permissions. */
     void access(AccessChange change);
 
     void lease(Store.Lease lease);
@@ -18,6 +18,6 @@ public interface ContentSink {
     /** @param keyValue after the change; for a deletion only key and modification revision are valid */
     void change(WatchEvent.Kind kind, KeyValue keyValue);
 
-    /** End of the content; history before the revision is compacted. */
+    /** Ends the content. The history before the given revision is compacted. */
     void finish(long compactedRevision);
 }

@@ -85,7 +85,10 @@ final class Durability {
         return beforeSteps != null;
     }
 
-    /** Called by the thread that applies, before it writes each step of an entry. */
+    /**
+     * Before an entry's first step, takes the checkpoint from which a restart would begin. The applying thread calls this before each
+     * step.
+     */
     void beforeStep() {
         if (!lock.isHeldByCurrentThread()) {
             lock.lock();
@@ -96,7 +99,7 @@ final class Durability {
         }
     }
 
-    /** Called by the thread that applies, when an entry is written completely. */
+    /** Flushes an entry that was written in steps, and deletes its checkpoint. The applying thread calls this when an entry is complete. */
     void entryWritten() {
         Path folder = beforeSteps;
         if (folder != null) {
@@ -107,7 +110,7 @@ final class Durability {
         }
     }
 
-    /** Called by the thread that applies after each entry, also after one that has failed. */
+    /** Releases the lock that {@link #beforeStep} has taken. The applying thread calls this after each entry, even a failed one. */
     void entryEnded() {
         if (lock.isHeldByCurrentThread()) {
             lock.unlock();

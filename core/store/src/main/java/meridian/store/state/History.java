@@ -8,7 +8,7 @@ import meridian.store.Watcher;
 public interface History {
     long revision();
 
-    /** See {@link View#changes}. */
+    /** Reads a batch of changes, starting at a revision: see {@link View#changes}. */
     Reply<Watcher.Batch> changes(long fromRevision, KeyRange range, boolean withPrevious, int maxBytes);
 
     static History of(StoreMachine machine) {

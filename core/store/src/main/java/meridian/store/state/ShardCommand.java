@@ -16,7 +16,7 @@ import meridian.store.Store;
 public sealed interface ShardCommand<T> {
     ResultCodec.Of<T> result();
 
-    /** Its result is the group's revision. */
+    /** A command whose result is the group's revision. */
     sealed interface Simple extends ShardCommand<Long> {
         @Override
         default ResultCodec.Of<Long> result() {

@@ -87,7 +87,7 @@ final class ShardRunner {
         return admit(age, part::footprint, takesLocks).or(() -> check.apply(part.transaction()));
     }
 
-    /** A request that must wait leaves a claim. Only those that take locks yield to older claims. */
+    /** Refuses a request whose keys are locked, and leaves a claim for it. Only a request that takes locks also yields to older claims. */
     private Optional<StoreError> admit(long age, Supplier<Footprint> footprint, boolean takesLocks) {
         ShardState state = shard.now();
         if (state.locks().isEmpty() && state.claims().isEmpty()) {
@@ -181,7 +181,7 @@ final class ShardRunner {
                 }));
     }
 
-    /** The revision rises even without a write: a later write of a key that was read must get a greater one. */
+    /** Executes a committed part. The revision rises even without a write: a later write of a key that was read must get a greater one. */
     private Store.TransactionResult perform(Transaction transaction, Commit commit) {
         Store.TransactionResult result = new TransactionRunner(overlay).perform(transaction, commit.succeeded());
         counters.raiseRevision(commit.revision());

@@ -73,7 +73,7 @@ public sealed interface StoreCommand {
     /** Compare-and-set of the catalogue of regions and spaces. Returns 1 if it was set, otherwise 0. */
     record ChangeCatalogue(Bytes expected, Bytes next) implements StoreCommand {}
 
-    /** In a space's group: adopts users and roles, unless it has newer ones. Returns the access revision. */
+    /** Copies the users and roles into a space's group, unless it has newer ones. Returns the access revision. */
     record AdoptAccess(Access access) implements StoreCommand {}
 
     /** Changes nothing. Each replica computes a {@link StateChecksum} as of this entry. Returns 0. */
@@ -84,7 +84,7 @@ public sealed interface StoreCommand {
     /** Executed only if the caller is authorized at apply time; returns the command's result. */
     record OnBehalf(Caller caller, StoreCommand command) implements StoreCommand {}
 
-    /** Whether it may delete any number of keys, so that applying it may take minutes. */
+    /** Returns whether it may delete any number of keys, so that applying it may take minutes. */
     default boolean isBulkDelete() {
         return switch (this) {
             case OnBehalf(Caller _, StoreCommand inner) -> inner.isBulkDelete();

@@ -155,7 +155,7 @@ final class WriteOverlay implements Values, AutoCloseable {
                 events.stream().filter(event -> event.revision() == revision).count();
     }
 
-    /** The revision at which the next change happens. */
+    /** Returns the revision at which the next change happens. */
     long writing() {
         return writing;
     }
@@ -329,8 +329,8 @@ final class WriteOverlay implements Values, AutoCloseable {
     }
 
     /**
-     * The size of all versions superseded before the revision, which a compaction there frees. The last change before
-     * it records this, unless it is so old that the previous compaction has counted and perhaps removed it.
+     * Returns the size of all versions superseded before the revision, which a compaction there frees. The last change before it
+     * records this, unless it is so old that the previous compaction has counted and perhaps removed it.
      */
     long deadBefore(long revision) {
         Invariant.check(revision <= counters.revision(), "revision %d is a future revision", revision);
