@@ -100,7 +100,7 @@ final class GreetingService implements RunningComponent {
         }
     }
 
-    /** The next run corrects what a former leader may have written late. */
+    /** Stores the sum of all nodes' counters. The next run corrects what a former leader may have written late. */
     private void storeTotal() throws InterruptedException, ExecutionException {
         long sum = count.callAll(true, COUNT_INTERVAL).get().values().stream()
                 .mapToLong(Details::served)
