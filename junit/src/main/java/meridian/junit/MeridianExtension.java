@@ -44,7 +44,7 @@ public final class MeridianExtension
         this.options = List.of(options);
     }
 
-    /** The variables of {@code meridian env}. */
+    /** Returns the variables of {@code meridian env}. */
     public synchronized Map<String, String> variables() {
         return Map.copyOf(variables);
     }
@@ -61,7 +61,7 @@ public final class MeridianExtension
         return variable("REDIS_URL");
     }
 
-    /** The access key and its secret are both {@code meridian}. */
+    /** Returns the address of the S3 API. The access key and its secret are both {@code meridian}. */
     public URI s3Endpoint() {
         return URI.create(variable("AWS_ENDPOINT_URL"));
     }
