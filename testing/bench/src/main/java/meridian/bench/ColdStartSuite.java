@@ -21,7 +21,7 @@ public interface ColdStartSuite extends Suite {
 
     Window measureFill(List<Address> endpoints);
 
-    /** For a suite that needs more of the system than its endpoints. */
+    /** Measures the filling of a new system. A suite overrides this if it needs more than the endpoints. */
     default Window measureFill(RunningSystem system) {
         return measureFill(system.endpoints());
     }

@@ -1,6 +1,6 @@
 package meridian.bench;
 
-/** Callback for the completion of a request. */
+/** Receives the outcome of a request. */
 public interface Completion {
     void succeeded();
 

@@ -5,13 +5,10 @@ import meridian.bench.report.Measure;
 
 /** A one-off test of a system without load, such as a failover. */
 public interface Drill {
-    /** The measure that this drill feeds. */
+    /** Returns the measure that this drill feeds. */
     Measure measure();
 
-    /**
-     * Whether it needs a fresh system: then it runs once, first. Otherwise it runs last in every turn, and may leave
-     * damage.
-     */
+    /** Returns whether it needs a fresh system: then it runs once, first. Otherwise it runs last in every turn, and may leave damage. */
     default boolean comesFirst() {
         return false;
     }

@@ -8,6 +8,6 @@ public interface Protocol {
     /** Returns as soon as a first write succeeds, or fails on timeout. */
     void awaitFirstWrite(RunningSystem running);
 
-    /** The leader's endpoint. */
+    /** Returns the leader's endpoint. */
     Address leader(List<Address> endpoints);
 }

@@ -7,10 +7,10 @@ import meridian.base.Address;
 
 /** A cluster that was started for a benchmark. */
 public interface RunningSystem extends AutoCloseable {
-    /** Where its nodes listen, or will listen, for clients. */
+    /** Returns the addresses on which its nodes listen, or will listen, for clients. */
     List<Address> endpoints();
 
-    /** The token with which the first node lets a client create users, if it needs one. */
+    /** Returns the token with which the first node lets a client create users, if it needs one. */
     default Optional<String> ownerSecret() {
         return Optional.empty();
     }
@@ -18,10 +18,10 @@ public interface RunningSystem extends AutoCloseable {
     /** Fails with details if a process has exited unexpectedly. */
     void requireAlive();
 
-    /** The processes whose cost counts, in endpoint order. Call it once the cluster serves. */
+    /** Returns the processes whose cost counts, in endpoint order. Call it once the cluster serves. */
     List<Long> processIds();
 
-    /** With their child processes, such as Kafka's brokers. */
+    /** Returns the nodes' processes and their descendants, such as Kafka's brokers. */
     default List<Long> allProcessIds() {
         Stream<Long> children = processIds().stream()
                 .flatMap(id -> ProcessHandle.of(id).stream())

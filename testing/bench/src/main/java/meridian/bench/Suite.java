@@ -17,28 +17,25 @@ public interface Suite {
 
     List<Workload> workloads();
 
-    /** The drill, if any. */
     Optional<Drill> drill();
 
     /** Writes the data that the workloads expect to find. */
     void fill(List<Address> endpoints);
 
-    /** For the report: a description of the load. */
+    /** Describes the load for the report. */
     Map<String, String> facts();
 
-    /** For the report: the arrival process, which determines what the latencies mean. */
+    /** Describes for the report how requests arrive, which determines what the latencies mean. */
     default String arrivals() {
         return "Latencies come from a closed loop: every client waits for a response before it sends the next request, so a stall is seen once per client and not by requests that were never sent (coordinated omission). They compare the systems and do not predict latencies under open-loop load.";
     }
 
-    /**
-     * Whether the system keeps running idle between its turns instead of restarting. Then only the first has a warm-up.
-     */
+    /** Returns whether the system keeps running idle between its turns instead of restarting. Then only the first has a warm-up. */
     default boolean staysUp() {
         return false;
     }
 
-    /** All measures, in order. */
+    /** Returns all measures in order: the start, the workloads and the drill. */
     default List<Measure> measures() {
         Stream<Measure> underLoad = workloads().stream().map(Workload::measure);
         return Stream.of(Stream.of(START), underLoad, drill().map(Drill::measure).stream())

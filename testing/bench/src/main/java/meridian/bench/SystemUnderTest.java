@@ -10,13 +10,13 @@ public interface SystemUnderTest {
      */
     long SPACE_BYTES_MAX = 8L << 30;
 
-    /** Its name in tables and files: one lower-case word. */
+    /** Returns its name in tables and files: one lower-case word. */
     String name();
 
-    /** The version that the installed program reports. */
+    /** Returns the version that the installed program reports. */
     String version();
 
-    /** Whether its nodes are JVMs, which a flight recorder can profile. */
+    /** Returns whether its nodes are JVMs, which a flight recorder can profile. */
     boolean onJvm();
 
     /**

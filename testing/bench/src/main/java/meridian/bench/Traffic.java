@@ -12,10 +12,10 @@ public interface Traffic extends AutoCloseable {
     /** Resets the measurements. Only one thread opens and closes windows. */
     void openWindow();
 
-    /** The measurements since the window was opened. Some traffic ends with its only window. */
+    /** Returns the measurements since the window was opened. Some traffic ends with its only window. */
     Window closeWindow();
 
-    /** The load generator's processes, whose cost is not the system's. */
+    /** Returns the load generator's processes, whose cost is not the system's. */
     List<Long> processIds();
 
     @Override

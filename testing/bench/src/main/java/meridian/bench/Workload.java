@@ -7,7 +7,7 @@ import meridian.bench.report.Measure;
 
 /** The load on a system during a measurement. */
 public interface Workload {
-    /** The measure that this workload feeds. */
+    /** Returns the measure that this workload feeds. */
     Measure measure();
 
     /** Starts sending requests to these endpoints, until the traffic is closed. */

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The target of a measure. */
 public sealed interface Goal {
-    /** Empty without a goal. */
+    /** Returns whether the result meets the goal, or nothing if there is no goal. */
     Optional<Boolean> reachedBy(double ratio, double value);
 
     String text();
