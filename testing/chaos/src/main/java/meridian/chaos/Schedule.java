@@ -15,20 +15,20 @@ import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.Faults;
 import meridian.testkit.SeededRandomness;
 
-/** Which faults each round of a run has. */
+/** Chooses the faults for each round of a run. */
 @FunctionalInterface
 public interface Schedule {
     int FAULTS_PER_ROUND = 6;
 
     /**
-     * The faults of the next round; empty if there is none.
+     * Returns the faults of the next round; empty if there is none.
      *
      * @param round its number in the phase, from 1
      * @param elapsed how long the run has been going on
      */
     Optional<List<Fault>> next(int round, Duration elapsed, SeededRandomness randomness);
 
-    /** Drawn by weight; no new round starts after this time. */
+    /** Returns a schedule that draws faults by their weight, and starts no round after the given time. */
     static Schedule drawn(List<Fault> from, Duration length) {
         return (_, elapsed, randomness) -> elapsed.compareTo(length) < 0
                 ? Optional.of(Faults.draw(from, FAULTS_PER_ROUND, randomness))
@@ -36,7 +36,8 @@ public interface Schedule {
     }
 
     /**
-     * Repeated passes over all these faults, each in a new order. Faults share a round only if they are of the same group.
+     * Returns a schedule that passes over all these faults repeatedly, each time in a new order. Faults share a round only if they are
+     * of the same group.
      *
      * @param length no round but the first starts after this time, unless a required fault has not been injected yet
      */
@@ -60,7 +61,7 @@ public interface Schedule {
         };
     }
 
-    /** One round, with each of these once, in an order that the seed decides. */
+    /** Returns a schedule of one round, which has each fault once, in an order that the seed decides. */
     static Schedule once(List<Fault> faults) {
         return (round, _, randomness) ->
                 round == 1 ? Optional.of(Faults.shuffled(faults, randomness)) : Optional.empty();

@@ -19,7 +19,7 @@ public interface KeyValueClient extends AutoCloseable {
     /** Selects the clients to use during faults. */
     @FunctionalInterface
     interface Choice extends Function<List<Endpoint>, List<KeyValueClient>> {
-        /** Any node. */
+        /** Offers one client for each node. */
         Choice ANY_NODE = endpoints ->
                 endpoints.stream().<KeyValueClient>map(StoreClient::new).toList();
     }

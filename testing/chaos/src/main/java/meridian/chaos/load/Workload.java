@@ -13,7 +13,7 @@ public interface Workload extends AutoCloseable {
     /** Switches to fresh keys, so that one fault's unknown outcomes do not burden the search for the next. */
     default void refresh() {}
 
-    /** The time without faults that its checks need before each fault, and after the last one. */
+    /** Returns the time without faults that its checks need before each fault, and after the last one. */
     default Duration quietTime() {
         return Duration.ZERO;
     }
@@ -32,7 +32,7 @@ public interface Workload extends AutoCloseable {
     /** Returns when the last client has its last response. All nodes must be serving. */
     void stop();
 
-    /** The operation counts so far. */
+    /** Returns the operation counts so far. */
     Count count();
 
     List<Finding> verify(FinalState truth);
