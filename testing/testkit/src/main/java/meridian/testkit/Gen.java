@@ -24,7 +24,7 @@ public interface Gen<T> {
         return (randomness, size) -> function.apply(create(randomness, size), other.create(randomness, size));
     }
 
-    /** Up to {@code size} of them. */
+    /** Generates lists of up to {@code size} of this generator's values. */
     default Gen<List<T>> list() {
         return (randomness, size) -> {
             int length = randomness.nextInt(size + 1);
@@ -48,7 +48,7 @@ public interface Gen<T> {
         return (randomness, _) -> randomness.between(least, most);
     }
 
-    /** Any number, often an edge case: few bits set, or all but few. */
+    /** Generates any number, and often an edge case with few bits set, or all but few. */
     static Gen<Long> longs() {
         return (randomness, _) -> {
             long some = randomness.nextLong() >>> randomness.nextInt(Long.SIZE);
@@ -61,7 +61,7 @@ public interface Gen<T> {
         };
     }
 
-    /** Up to {@code size} bytes, often the first, the last and those around the sign. */
+    /** Generates up to {@code size} bytes, often with the lowest and highest signed and unsigned values. */
     static Gen<byte[]> byteArrays() {
         byte[] edges = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff, 'a'};
         return (randomness, size) -> {

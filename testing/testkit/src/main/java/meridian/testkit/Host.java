@@ -9,12 +9,12 @@ public interface Host {
     /** Opens the node's state machine, as at process start. */
     StateMachine open(NodeId node);
 
-    /** The node's process dies. What its state machine has not made durable may be gone. */
+    /** Kills the node's process. What its state machine has not made durable may be gone. */
     void crash(NodeId node, StateMachine machine);
 
-    /** The node's data is lost. */
+    /** Deletes the node's data. */
     void wipe(NodeId node);
 
-    /** A new path with an existing parent, for the files of a snapshot that is sent to the node. */
+    /** Returns a new path with an existing parent, for the files of a snapshot that is sent to the node. */
     Path incoming(NodeId node);
 }

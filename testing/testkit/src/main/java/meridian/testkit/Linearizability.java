@@ -37,7 +37,7 @@ public final class Linearizability {
         /** No order works; {@code furthest} is the longest valid prefix, then the calls that could not follow it. */
         record Violation(String furthest) implements Verdict {}
 
-        /** Unknown: too many orders to try. */
+        /** The result is unknown, because there were too many orders to try. */
         record GaveUp(long steps) implements Verdict {}
     }
 
