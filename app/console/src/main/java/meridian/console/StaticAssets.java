@@ -34,7 +34,7 @@ final class StaticAssets {
             "svg", "image/svg+xml",
             "txt", "text/plain; charset=utf-8");
 
-    /** No external resources, no inline code, no framing. */
+    /** The content security policy forbids external resources, inline code and framing. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
 

@@ -118,7 +118,7 @@ public final class Access {
         return revision;
     }
 
-    /** Signs tokens; empty while access control is off. */
+    /** Returns the key that signs tokens, which is empty while access control is off. */
     public Bytes tokenKey() {
         return tokenKey;
     }

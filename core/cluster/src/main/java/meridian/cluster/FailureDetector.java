@@ -135,7 +135,7 @@ public final class FailureDetector {
         return agrees.test(suspectedMillis()) && hasMajority(view -> agrees.test(view.suspectedMillis));
     }
 
-    /** This node counts too. */
+    /** Returns whether this node and the members whose views agree are a majority. */
     private boolean hasMajority(Predicate<View> agrees) {
         return 1 + currentViews().map(Received::view).filter(agrees).count() > members.size() / 2;
     }
@@ -152,7 +152,7 @@ public final class FailureDetector {
                 .filter(each -> ticker.since(each.requested).compareTo(VIEW_TTL) < 0);
     }
 
-    /** This node's view, for the others. */
+    /** Returns the view that this node sends to the others. */
     public synchronized View view(List<LinkStatus> links) {
         Map<String, Long> roundTrips = new TreeMap<>();
         for (LinkStatus link : links) {

@@ -46,7 +46,7 @@ public final class SystemState extends Table {
     }
 
     /**
-     * Calls the listener soon, and after each change of a key with this prefix. For few keys. Returns the cancel
+     * Calls the listener soon, and after each change of a key with this prefix, of which there should be few. Returns the cancel
      * action.
      */
     public Runnable watch(String name, Runnable listener) {

@@ -25,7 +25,7 @@ public interface Buckets {
     /** Creates the bucket, unless it exists. */
     void create(String bucket);
 
-    /** Does not start the storage. */
+    /** Returns the names of the buckets, without starting the storage. */
     List<String> names();
 
     /** Returns the keys with this prefix, in order. With a delimiter, those that have it after the prefix end there. */

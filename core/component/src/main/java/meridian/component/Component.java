@@ -82,8 +82,8 @@ public interface Component<C> {
     default void trainAot(Path build) throws InterruptedException {}
 
     /**
-     * Prefixes of its {@link NodeContext#state} that are specific to the current nodes. A restored cluster starts
-     * without them.
+     * Returns the prefixes of its {@link NodeContext#state} that are specific to the current nodes. A restored cluster starts without
+     * them.
      */
     default List<String> stateNotRestored() {
         return List.of();

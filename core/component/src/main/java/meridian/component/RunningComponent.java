@@ -40,8 +40,8 @@ public interface RunningComponent extends AutoCloseable {
     default void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {}
 
     /**
-     * This node's pending work before a draining member can be removed, one line each. Polled on all nodes; may block.
-     * The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
+     * Returns what this node must still do before a draining member can be removed, one line for each task. Polled on all nodes; may
+     * block. The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
      */
     default List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
         return List.of();

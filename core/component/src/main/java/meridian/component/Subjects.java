@@ -13,7 +13,7 @@ public interface Subjects {
     String ERROR_CODE = "Nats-Service-Error-Code";
 
     /**
-     * Does not block. The caller must cancel the result when it stops waiting.
+     * Sends a request to a subject, without blocking. The caller must cancel the result when it stops waiting.
      *
      * @return the first reply, or empty if nobody subscribes; {@link IllegalArgumentException} for an invalid request
      */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * not in use yet, and throw {@link meridian.server.Refusal} if they fail.
  */
 public interface Topics {
-    /** This node's port for clients that log in. Does not block. */
+    /** Returns this node's port for clients that log in, without blocking. */
     PortConfig loginPort();
 
     /** Starts the brokers without waiting for them. Returns whether this node's broker runs. */
@@ -80,7 +80,7 @@ public interface Topics {
 
     record Fetched(List<Entry> entries, int skipped, Map<Integer, Long> next) {}
 
-    /** Offsets; {@code end} is exclusive. */
+    /** A range of offsets, whose {@code end} is exclusive. */
     record Range(long start, long end) {}
 
     /**

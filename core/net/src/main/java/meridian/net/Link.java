@@ -35,7 +35,7 @@ final class Link {
     /** How late a timeout may be noticed. */
     private static final long SWEEP_PRECISION_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** Longer than a connection attempt with its backoff. */
+    /** A beacon counts for longer than a connection attempt takes with its backoff. */
     private static final Duration BEACON_TTL = Duration.ofSeconds(10);
 
     private final NodeId peer;

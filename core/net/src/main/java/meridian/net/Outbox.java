@@ -66,7 +66,7 @@ final class Outbox {
         };
     }
 
-    /** One lane. Only its first message can be partially sent. */
+    /** The queue of one lane. Only its first message can be partially sent. */
     private static final class Queue {
         private static final int NOT_BEGUN = -1;
 

@@ -3,7 +3,7 @@ package meridian.net;
 import meridian.base.Bytes;
 import meridian.server.TlsFiles;
 
-/** How nodes authenticate each other. */
+/** The way in which nodes authenticate each other. */
 public sealed interface TransportSecurity {
     /**
      * Nodes present certificates from the cluster's CAs, which must be configured. A node's certificate must carry its node id as the
@@ -11,7 +11,7 @@ public sealed interface TransportSecurity {
      */
     record Tls(TlsFiles files) implements TransportSecurity {}
 
-    /** No authentication or encryption: for loopback only. */
+    /** Nodes neither authenticate nor encrypt. This is for loopback only. */
     record PlainText() implements TransportSecurity {}
 
     /**

@@ -180,7 +180,7 @@ public final class Proposer {
         return Outcome.notApplied(Outcome.Refusal.NO_LEADER, NO_QUORUM);
     }
 
-    /** Prepare, apply, accept; again until a quorum has accepted. */
+    /** Repeats the steps prepare, apply and accept until a quorum has accepted. */
     private final class Proposal {
         private final Bytes key;
         private final List<Waiter> waiters;

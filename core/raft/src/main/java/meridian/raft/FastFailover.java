@@ -51,7 +51,7 @@ final class FastFailover {
     /** A request has this in place of the leader's id if there is no leader. */
     private static final String NONE = "";
 
-    /** Response: as far as this voter knows, the leader is alive. */
+    /** A voter responds with this if the leader is alive, as far as it knows. */
     private static final byte NOT_NOW = 0;
 
     private static final byte GO_ON = 1;

@@ -151,7 +151,10 @@ final class MachineAdapter extends BaseStateMachine {
         }
     }
 
-    /** Repeats while much was applied meanwhile: otherwise the log of a finished burst would be retained. */
+    /**
+     * Makes the state durable, and does so again if much was applied meanwhile. The log of a finished burst would otherwise be
+     * retained.
+     */
     private void persist() {
         try {
             do {

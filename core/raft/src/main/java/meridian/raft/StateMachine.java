@@ -37,7 +37,7 @@ public interface StateMachine {
     /** Replaces the whole state with a received snapshot, whose files the state machine may take over. */
     void install(Path folder);
 
-    /** Members that were added and have not joined yet: no other node may join. */
+    /** Returns the members that were added and have not joined yet. No other node may join. */
     default List<UnstartedMember> unstarted() {
         return List.of();
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Disk;
 
-/** Objects below a prefix. */
+/** Stores files as the objects below a prefix of a bucket. */
 record BucketStorage(S3Client s3, ObjectName prefix, Disk disk) implements RemoteStorage {
     private ObjectName object(String name) {
         return prefix.with(prefix.key() + name);

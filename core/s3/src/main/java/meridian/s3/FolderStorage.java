@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.base.Disk;
 
-/** Files below a folder, which only their owner can read. */
+/** Stores files below a folder, where only their owner can read them. */
 record FolderStorage(Disk disk, Path folder) implements RemoteStorage {
 
     @Override

@@ -23,6 +23,6 @@ public interface RemoteStorage {
     /** Returns the names of all files, sorted. */
     List<String> names();
 
-    /** Does nothing if it does not exist. */
+    /** Deletes the file, if it exists. */
     void delete(String name);
 }

@@ -23,7 +23,7 @@ import meridian.access.AccessKey;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 
-/** AWS Signature Version 4, with one key at one moment. */
+/** Computes AWS Signature Version 4 for one key and one time. */
 public final class SigV4 {
     public static final String ALGORITHM = "AWS4-HMAC-SHA256";
     public static final String UNSIGNED = "UNSIGNED-PAYLOAD";

@@ -86,7 +86,7 @@ public final class ConnectionLimit {
         }
     }
 
-    /** Counts a connection until it closes. Null if it is over the limit; the caller then closes it. */
+    /** Counts a connection until it closes. Returns null if it is over the limit; the caller then closes it. */
     public @Nullable Connection admit(Channel channel) {
         AddressBlock block = channel.remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
                 ? AddressBlock.of(remote.getAddress())

@@ -17,7 +17,7 @@ public interface Registers {
 
     CompletableFuture<Outcome<Proposer.Page>> list(KeyRange range);
 
-    /** Users, with the permissions on these keys, as this node knows them. */
+    /** Returns the users and their permissions on these keys, as this node knows them. */
     Access access();
 
     /** Returns the size of all keys and values, as an acceptor last reported it. */

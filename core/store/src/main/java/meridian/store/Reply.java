@@ -13,7 +13,7 @@ import meridian.base.Outcome.Refusal;
  * @param <T> the result type on success
  */
 public sealed interface Reply<T> {
-    /** Success; a write is on a majority's disks. */
+    /** The request has succeeded. A write is then on the disks of a majority. */
     record Done<T>(T value, Header header) implements Reply<T> {}
 
     /** The store rejected the request and changed nothing. */
@@ -22,7 +22,7 @@ public sealed interface Reply<T> {
     /** The request was not applied and never will be, so it is safe to retry. */
     record NotApplied<T>(Refusal refusal, String message) implements Reply<T> {}
 
-    /** Unknown outcome: it may have been applied, or may still be. */
+    /** The request may have been applied, or may still be. */
     record Unknown<T>(String message) implements Reply<T> {}
 
     /** @param revision the revision of the state that was read; for a write, the write's own */

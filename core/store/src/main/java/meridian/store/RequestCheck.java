@@ -8,7 +8,7 @@ import meridian.base.KeyRange;
 import meridian.store.state.TransactionCheck;
 import meridian.store.state.TransactionCodec;
 
-/** Stateless request validation, so that invalid requests cost no log entry. The rules are etcd's. */
+/** Validates requests without reading the state, so that invalid ones cost no log entry. The rules are etcd's. */
 public final class RequestCheck {
     private final StoreConfig.Requests limits;
 

@@ -67,7 +67,7 @@ public interface Store extends AutoCloseable {
     /** Reads a range, but may miss the writes within {@code lag} before the call, so that the node can reuse a recent read barrier. */
     CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag);
 
-    /** Staleness bound: all writes acknowledged longer ago than this are in this node's state. Empty if unknown. */
+    /** Returns how stale this node's state may be, if that is known. It has all writes that were acknowledged longer ago. */
     default Optional<Duration> age() {
         return Optional.empty();
     }

@@ -74,6 +74,6 @@ public sealed interface StoreError {
     /** Recovery has aborted the undecided transactions up to this time. */
     record Fenced(long fence) implements Transient {}
 
-    /** Permission denied, or an invalid change of users and roles. */
+    /** The caller lacks a permission, or has requested an invalid change of users and roles. */
     record AccessRefused(AccessProblem problem) implements StoreError {}
 }

@@ -29,7 +29,7 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
         return succeeded ? then : otherwise;
     }
 
-    /** This transaction and all nested ones, in preorder. */
+    /** Returns this transaction and all nested ones, in preorder. */
     public List<Transaction> tree() {
         List<Transaction> all = new ArrayList<>(List.of(this));
         forEachStep(step -> {

@@ -4,7 +4,7 @@ package meridian.bench;
 public interface Completion {
     void succeeded();
 
-    /** Success with this latency, instead of the time since its start. */
+    /** Reports a success with this latency, instead of the time since the request began. */
     void succeededAfter(long nanos);
 
     void failed(String reason);

@@ -3,7 +3,7 @@ package meridian.bench;
 import java.util.List;
 import meridian.base.Address;
 
-/** Control queries for one kind of system, outside the load. */
+/** Queries the state of one kind of system, apart from the measured load. */
 public interface Protocol {
     /** Returns as soon as a first write succeeds, or fails on timeout. */
     void awaitFirstWrite(RunningSystem running);

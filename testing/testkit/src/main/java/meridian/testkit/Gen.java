@@ -7,7 +7,7 @@ import java.util.function.Function;
 import meridian.base.Bytes;
 
 /**
- * Generator of random values.
+ * Generates random values.
  *
  * @param <T> the value type
  */

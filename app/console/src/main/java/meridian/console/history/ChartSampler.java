@@ -60,7 +60,7 @@ final class ChartSampler {
         return before.containsKey(meters) ? count - before.get(meters) : Double.NaN;
     }
 
-    /** Returns the high quantile of the timers' durations since the last sample, in seconds. */
+    /** Returns the 99th percentile of the timers' durations since the last sample, in seconds. */
     private double slowest(Meters timers) {
         NavigableMap<Double, Double> now = new TreeMap<>();
         timers.in(registry)

@@ -36,10 +36,10 @@ public interface Fields {
 
     <T> List<T> groups(String name, Part<T> part, String meaning);
 
-    /** Groups under names of the user's choice, in the order of the file. */
+    /** Reads groups under names of the user's choice, in the order of the file. */
     <T> Map<String, T> named(String name, Part<T> part, String meaning);
 
-    /** Values under names of the user's choice, in the order of the file. */
+    /** Reads values under names of the user's choice, in the order of the file. */
     <T> Map<String, T> namedValues(String name, Kind<T> kind, String meaning);
 
     /**

@@ -30,7 +30,7 @@ import meridian.store.state.Part;
 
 /** Divides one attempt of a transaction into a {@link Part} for each group, and joins the parts' results. */
 final class Plan {
-    /** Every part has all comparisons and nested transactions. */
+    /** Limits the operations times the groups, because every part has all comparisons and nested transactions. */
     private static final int SIZE_MAX = 1 << 16;
 
     final Transaction transaction;

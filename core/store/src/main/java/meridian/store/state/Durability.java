@@ -23,7 +23,7 @@ final class Durability {
     private final StateFolders folders;
     private final Database database;
 
-    /** Held during disk I/O, and from the first to the last step of an entry. */
+    /** It is held during disk I/O, and from the first to the last step of an entry. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private ManifestChecksum checksum;
