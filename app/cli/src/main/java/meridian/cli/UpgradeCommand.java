@@ -13,7 +13,7 @@ import meridian.command.Failure;
 import meridian.command.LocalNodes;
 import meridian.command.Remote;
 import meridian.command.Screen;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 

@@ -19,7 +19,7 @@ import meridian.base.Poll;
 import meridian.base.Verdict;
 import meridian.cluster.Rpc;
 import meridian.server.Refusal;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 import meridian.store.state.StateChecksum;
 import org.jspecify.annotations.Nullable;
 

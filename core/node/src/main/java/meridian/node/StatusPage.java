@@ -29,7 +29,7 @@ import meridian.raft.Replicator;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
 import meridian.store.Store;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 
 /** The node's status page, which {@code meridian status} shows. */
 record StatusPage(

@@ -11,6 +11,7 @@ import meridian.base.KeyRange;
  * @param value the operand for a value
  */
 public record Comparison(KeyRange range, Target target, Relation relation, long number, Bytes value) {
+
     /** The compared field. */
     public enum Target {
         VERSION,
@@ -26,5 +27,27 @@ public record Comparison(KeyRange range, Target target, Relation relation, long 
         GREATER,
         LESS,
         NOT_EQUAL
+    }
+
+    /** Returns whether it holds for a range without keys. */
+    public boolean holdsForNothing() {
+        return target != Target.VALUE && holds(KeyValue.ABSENT);
+    }
+
+    public boolean holds(KeyValue keyValue) {
+        int order =
+                switch (target) {
+                    case VERSION -> Long.compare(keyValue.version(), number);
+                    case CREATE_REVISION -> Long.compare(keyValue.createRevision(), number);
+                    case MOD_REVISION -> Long.compare(keyValue.modRevision(), number);
+                    case LEASE -> Long.compare(keyValue.lease(), number);
+                    case VALUE -> keyValue.value().compareTo(value);
+                };
+        return switch (relation) {
+            case EQUAL -> order == 0;
+            case NOT_EQUAL -> order != 0;
+            case GREATER -> order > 0;
+            case LESS -> order < 0;
+        };
     }
 }

@@ -10,10 +10,10 @@ import meridian.base.Randomness;
 import meridian.base.Urgency;
 import meridian.raft.Command;
 import meridian.raft.Replicator.Applied;
-import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import org.jspecify.annotations.Nullable;
 
 /**

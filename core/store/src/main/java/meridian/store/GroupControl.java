@@ -10,11 +10,11 @@ import meridian.base.Outcome;
 import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.store.shard.ReplicaServer;
 import meridian.store.state.AppliedListener;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
 
 /** Node-internal control of one of several stores. Not exposed to clients. */

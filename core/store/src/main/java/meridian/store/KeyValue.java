@@ -10,4 +10,7 @@ import meridian.base.Bytes;
  * @param version the number of writes since creation, from 1
  * @param lease the attached lease, or 0
  */
-public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {}
+public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
+    /** Stands for a key that does not exist. */
+    public static final KeyValue ABSENT = new KeyValue(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0, 0);
+}

@@ -11,10 +11,10 @@ import meridian.raft.Replicator;
 import meridian.raft.Replicator.MemberChange;
 import meridian.raft.UnstartedMember;
 import meridian.store.Store.Members;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StateCounters;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.apply.StateCounters;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /** Membership changes: started members are recorded in the log, unstarted ones in the state. */
 final class MemberRequests {

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Urgency;
-import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,8 +9,8 @@ import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.paxos.Content;
 import meridian.paxos.Proposer;
-import meridian.store.state.RangeReader;
-import meridian.store.state.RegisterTransaction;
+import meridian.store.apply.RangeReader;
+import meridian.store.apply.RegisterTransaction;
 
 /** Reads a range of registers, page by page. Each key is linearizable; together they are no snapshot. */
 final class RegisterRange {

@@ -18,11 +18,11 @@ import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.RegisterTransaction;
-import meridian.store.state.StoreAuthorizer;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
-import meridian.store.state.TransactionCheck;
+import meridian.store.apply.RegisterTransaction;
+import meridian.store.apply.StoreAuthorizer;
+import meridian.store.apply.TransactionCheck;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /** A Paxos space, bound to one caller. The receiving node checks permissions, limits and quota. */
 public final class RegisterStore implements Store {

@@ -16,7 +16,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Randomness;
-import meridian.store.state.StoreAuthorizer;
+import meridian.store.apply.StoreAuthorizer;
 
 /** Users and roles, as one caller may see and change them. */
 final class ReplicatedAccounts implements Accounts {

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.KeyRange;
-import meridian.store.state.TransactionCheck;
-import meridian.store.state.TransactionCodec;
+import meridian.store.apply.TransactionCheck;
+import meridian.store.log.TransactionCodec;
 
 /** Validates requests without reading the state, so that invalid ones cost no log entry. The rules are etcd's. */
 public final class RequestCheck {

@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.access.AccessProblem;
 import meridian.base.Bytes;
 import meridian.base.Limit;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 
 /** A well-formed request that the store refuses; nothing was changed. */
 public sealed interface StoreError {

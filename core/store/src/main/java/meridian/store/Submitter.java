@@ -15,8 +15,8 @@ import meridian.base.Urgency;
 import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Replicator.Applied;
-import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,11 +11,11 @@ import meridian.base.Timestamp;
 import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.store.rocks.StorageConfig;
-import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 

@@ -6,7 +6,7 @@ import java.util.List;
 import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.base.Urgency;
-import meridian.store.state.ResultCodec;
+import meridian.store.log.ResultCodec;
 import org.junit.jupiter.api.Test;
 
 class PendingWritesTest {

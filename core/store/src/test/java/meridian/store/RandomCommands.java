@@ -8,8 +8,8 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.EnumCodes;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.EnumCodes;
+import meridian.store.log.StoreCommand;
 import meridian.testkit.SeededRandomness;
 
 /** Generates commands and queries over few keys, so that they conflict. */

@@ -15,7 +15,7 @@ import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 import meridian.testkit.SimulatedGroup;

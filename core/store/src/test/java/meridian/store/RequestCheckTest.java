@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.store.state.TransactionCodec;
+import meridian.store.log.TransactionCodec;
 import org.junit.jupiter.api.Test;
 
 class RequestCheckTest {

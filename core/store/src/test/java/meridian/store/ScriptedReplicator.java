@@ -14,11 +14,11 @@ import meridian.raft.Member;
 import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
-import meridian.store.state.CommandResult;
-import meridian.store.state.FeatureLevel;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.CommandResult;
+import meridian.store.log.FeatureLevel;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /** A passive replicator: the test inspects submissions and decides their outcomes. */
 final class ScriptedReplicator implements Replicator {

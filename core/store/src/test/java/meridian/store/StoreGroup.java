@@ -13,7 +13,7 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.raft.StateMachine;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.Host;
 import meridian.testkit.SimulatedGroup;

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.KeyRange;
 import meridian.base.Outcome.Refusal;
 import meridian.raft.Command;
-import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.testkit.Simulation;
 import org.junit.jupiter.api.Test;
 

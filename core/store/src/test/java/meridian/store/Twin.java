@@ -17,11 +17,11 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.CommandResult;
-import meridian.store.state.State;
-import meridian.store.state.StateCounters;
-import meridian.store.state.StoreCommand;
-import meridian.store.state.TransactionCheck;
+import meridian.store.apply.State;
+import meridian.store.apply.StateCounters;
+import meridian.store.apply.TransactionCheck;
+import meridian.store.log.CommandResult;
+import meridian.store.log.StoreCommand;
 
 /**
  * Reference implementation of the store: every version of every key in an in-memory list, without optimizations. The

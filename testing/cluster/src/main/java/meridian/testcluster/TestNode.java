@@ -13,7 +13,7 @@ import meridian.node.DataFolder;
 import meridian.node.Node;
 import meridian.node.NodeConfig;
 import meridian.store.Store;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 import meridian.testkit.Await;
 
 /** A running node with its locked data folder. */

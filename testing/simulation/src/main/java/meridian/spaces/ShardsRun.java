@@ -25,7 +25,7 @@ import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.WatchEvent;
 import meridian.store.Watcher;
-import meridian.store.state.ShardState;
+import meridian.store.apply.ShardState;
 import meridian.store.state.View;
 import meridian.testkit.Faults;
 import meridian.testkit.Scenario;

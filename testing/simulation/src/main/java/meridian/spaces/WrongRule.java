@@ -12,16 +12,16 @@ import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.store.Reply;
 import meridian.store.StoreError;
+import meridian.store.log.CommandResult;
+import meridian.store.log.Part;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.ShardCommand.Commit;
+import meridian.store.log.ShardCommand.Decide;
+import meridian.store.log.ShardCommand.Prepare;
+import meridian.store.log.ShardCommand.Resolve;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.store.simulation.ForwardingReplicator;
-import meridian.store.state.CommandResult;
-import meridian.store.state.Part;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.ShardCommand.Commit;
-import meridian.store.state.ShardCommand.Decide;
-import meridian.store.state.ShardCommand.Prepare;
-import meridian.store.state.ShardCommand.Resolve;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
 
 /** Plausible mistakes in the protocol of shards. They are injected between the real code and its logs, and the checks must find each. */
 enum WrongRule implements UnaryOperator<Replicator> {

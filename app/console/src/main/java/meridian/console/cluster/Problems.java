@@ -14,7 +14,7 @@ import meridian.base.Timestamp;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Problem;
-import meridian.store.state.FeatureLevel;
+import meridian.store.log.FeatureLevel;
 
 /**
  * Problem detection, with one rule per kind of failure. A rule reports the fault, its impact and the command that

@@ -21,11 +21,11 @@ import meridian.store.StoreConfig;
 import meridian.store.StoreError;
 import meridian.store.Submitter;
 import meridian.store.Threads;
+import meridian.store.apply.StoreAuthorizer;
 import meridian.store.lease.LeaseRpc.LeaseResponse;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.StoreAuthorizer;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.store.state.View;
 import org.jspecify.annotations.Nullable;
 

@@ -19,11 +19,11 @@ import meridian.store.Reply;
 import meridian.store.RequestCheck;
 import meridian.store.Store;
 import meridian.store.StoreError;
-import meridian.store.state.Part;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.Part;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /** One request, across its attempts. */
 final class Call {

@@ -27,8 +27,8 @@ import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
-import meridian.store.state.CommandResult;
-import meridian.store.state.Part;
+import meridian.store.log.CommandResult;
+import meridian.store.log.Part;
 
 /** Both ends of the requests that a node sends to another node's replica. */
 public final class Forwarding {

@@ -16,9 +16,9 @@ import meridian.store.Reply;
 import meridian.store.RequestCheck;
 import meridian.store.StoreConfig;
 import meridian.store.StoreError;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.StoreCommand;
 
 /** The node's own requests to groups, wherever their replicas are. */
 public record GroupAdmin(Router router) {

@@ -19,10 +19,10 @@ import meridian.store.Freshness;
 import meridian.store.Reply;
 import meridian.store.StoreError;
 import meridian.store.Submitter;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.StoreCodec;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /**
  * This node's client of one group. It has a deduplication session of its own, so a write is applied once whichever replicas its

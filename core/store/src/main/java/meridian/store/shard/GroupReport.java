@@ -7,7 +7,7 @@ import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.raft.Member;
 import meridian.store.Store;
-import meridian.store.state.ResultCodec;
+import meridian.store.log.ResultCodec;
 
 /**
  * One replica's view of its group.

@@ -26,7 +26,7 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
-import meridian.store.state.Part;
+import meridian.store.log.Part;
 
 /** Divides one attempt of a transaction into a {@link Part} for each group, and joins the parts' results. */
 final class Plan {

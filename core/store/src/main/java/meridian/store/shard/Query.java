@@ -10,7 +10,7 @@ import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.Store;
 import meridian.store.Watcher;
-import meridian.store.state.Part;
+import meridian.store.log.Part;
 
 /**
  * A request to one replica that does not go through the log. Ranges are within the group's own.

@@ -15,10 +15,10 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
 import meridian.store.Watcher;
-import meridian.store.state.Part;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.ResultCodec.Of;
-import meridian.store.state.TransactionCodec;
+import meridian.store.log.Part;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.ResultCodec.Of;
+import meridian.store.log.TransactionCodec;
 
 /** Encoding of queries and their results between nodes. A tag never changes its meaning. */
 final class QueryCodec {

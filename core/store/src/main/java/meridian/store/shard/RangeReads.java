@@ -18,8 +18,8 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
-import meridian.store.state.Part;
-import meridian.store.state.RangeReader;
+import meridian.store.apply.RangeReader;
+import meridian.store.log.Part;
 
 /** Reads ranges of one space without taking locks. Several shards are read in turn, which bounds the memory. */
 record RangeReads(Call call, Layout.Keyspace space) {

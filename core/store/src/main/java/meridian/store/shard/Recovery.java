@@ -13,10 +13,10 @@ import meridian.base.Urgency;
 import meridian.store.Reply;
 import meridian.store.Store.TransactionResult;
 import meridian.store.StoreError;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.ShardCommand.Commit;
-import meridian.store.state.ShardState;
-import meridian.store.state.TransactionId;
+import meridian.store.apply.ShardState;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.ShardCommand.Commit;
+import meridian.store.log.TransactionId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

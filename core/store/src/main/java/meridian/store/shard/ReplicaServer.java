@@ -30,8 +30,8 @@ import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.Threads;
 import meridian.store.Transaction;
-import meridian.store.state.Part;
-import meridian.store.state.ShardState;
+import meridian.store.apply.ShardState;
+import meridian.store.log.Part;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 

@@ -39,12 +39,12 @@ import meridian.store.SystemKeys;
 import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
+import meridian.store.apply.StoreAuthorizer;
 import meridian.store.lease.LeaseRequests;
-import meridian.store.state.Part;
-import meridian.store.state.ResultCodec;
-import meridian.store.state.ShardCommand;
-import meridian.store.state.StoreAuthorizer;
-import meridian.store.state.StoreCommand;
+import meridian.store.log.Part;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.ShardCommand;
+import meridian.store.log.StoreCommand;
 import meridian.store.watch.AuthorizedWatcher;
 import meridian.store.watch.RefusedWatcher;
 

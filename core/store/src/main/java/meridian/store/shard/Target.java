@@ -9,7 +9,7 @@ import meridian.store.KeyValue;
 import meridian.store.NotSupported;
 import meridian.store.Result;
 import meridian.store.SystemKeys;
-import meridian.store.state.Part;
+import meridian.store.log.Part;
 
 /**
  * The keys that a range of a request names. In a sharded space, {@code meridian/space/NAME/KEY} is the key {@code KEY} of the

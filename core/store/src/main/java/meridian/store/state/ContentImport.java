@@ -12,6 +12,10 @@ import meridian.store.KeyValue;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
+import meridian.store.log.CommandResult;
+import meridian.store.log.ResultCodec;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 
 /** Imports content into an empty store that has no log yet. The same content yields the same state. */
 public final class ContentImport implements ContentSink {

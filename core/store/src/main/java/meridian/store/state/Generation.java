@@ -7,6 +7,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
+import meridian.store.apply.State;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
 import meridian.store.rocks.StorageConfig;

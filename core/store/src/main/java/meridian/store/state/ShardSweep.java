@@ -5,6 +5,8 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.WatchEvent;
+import meridian.store.apply.State;
+import meridian.store.log.TransactionCodec;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Rows;

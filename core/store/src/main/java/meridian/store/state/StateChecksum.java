@@ -12,6 +12,7 @@ import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.base.KeyRange;
 import meridian.store.KeyValue;
+import meridian.store.apply.State;
 import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;

@@ -1,4 +1,4 @@
-/** The replicated state machine: applies commands to the state, in the same way on every replica. */
+/** The state machine of one replica: writes the applied entries to RocksDB, and provides views, snapshots, checksums and compaction. */
 @NullMarked
 package meridian.store.state;
 

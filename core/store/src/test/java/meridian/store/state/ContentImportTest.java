@@ -23,6 +23,8 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Twin;
 import meridian.store.WatchEvent;
+import meridian.store.log.StoreCodec;
+import meridian.store.log.StoreCommand;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.junit.jupiter.api.Test;

@@ -1,0 +1,32 @@
+package meridian.store.log;
+
+import meridian.access.Caller;
+
+/**
+ * Feature levels, which gate the commands that the log may contain. A node that does not support a command would
+ * diverge, so none enters the log before all members support it: the state has a level, which a new group takes from
+ * its members. Later only {@code meridian upgrade finish} raises it, so until then a node can be rolled back. Each new
+ * kind or form of command gets the next level here.
+ */
+public final class FeatureLevel {
+    /** Every version supports this level, and a new group begins with it. */
+    public static final int FIRST = 1;
+
+    /** Adds the comparison of replicas. */
+    public static final int CHECKSUMS = 2;
+
+    /** The newest level that this version supports. */
+    public static final int NEWEST = CHECKSUMS;
+
+    private FeatureLevel() {}
+
+    /** The lowest level with which the command may enter the log. */
+    public static int of(StoreCommand command) {
+        return switch (command) {
+            case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> of(inner);
+
+            case StoreCommand.Checksum _ -> CHECKSUMS;
+            default -> FIRST;
+        };
+    }
+}
