@@ -438,7 +438,7 @@ class NodeConfigTest {
                                         7 << 20,
                                         Map.of("num.io.threads", "8")),
                                 new CacheConfig(
-                                        Startup.NEVER,
+                                        Startup.ALWAYS,
                                         new PortConfig(Address.parse("10.0.0.2:6380"), tls("j.pem", "k.pem", "l.pem")),
                                         Optional.of("cache.example.org"),
                                         1 << 30,
@@ -454,7 +454,7 @@ class NodeConfigTest {
                                         Persistence.Mode.NONE,
                                         5 << 20),
                                 new FilesConfig(
-                                        Startup.NEVER,
+                                        Startup.ALWAYS,
                                         new PortConfig(
                                                 Address.parse("10.0.0.2:9001"),
                                                 Optional.of(new TlsFiles(

@@ -42,7 +42,7 @@ class ProblemsTest {
              "members": [{"id": "n1", "peer": "10.0.0.1:2380"}, {"id": "n2", "peer": "10.0.0.2:2380"},
                          {"id": "n3", "peer": "10.0.0.3:2380"}],
              "links": [],
-             "components": {"kafka": {"healthy": true, "summary": "leads", "details": {"state": "runs"}}}}
+             "components": {"kafka": {"state": "ready", "summary": "leads"}}}
             """.formatted(region));
         return new NodeView(id, NodeView.State.UP, NOW - 3_600_000, NOW, facts);
     }
@@ -287,10 +287,7 @@ class ProblemsTest {
 
     @Test
     void an_unhealthy_component_is_reported_unless_a_down_node_explains_it() {
-        component(
-                0,
-                "kafka",
-                "{\"healthy\": false, \"summary\": \"3 lack a replica\", \"details\": {\"state\": \"runs\"}}");
+        component(0, "kafka", "{\"state\": \"degraded\", \"summary\": \"3 lack a replica\"}");
         assertThat(titles()).containsExactly("Kafka is degraded on n1");
 
         stop(1);
