@@ -70,3 +70,16 @@ follow() {
   .ci/guide "$1" "${2-}" | sed "s|/tmp/|$SCRATCH/|g" >"$SCRATCH/guide.sh"
   timeout 600 bash -ex "$SCRATCH/guide.sh" </dev/null >"$SCRATCH/guide.log" 2>&1 || { tail -n 20 "$SCRATCH/guide.log"; exit 1; }
 }
+
+# Puts the sources of the commit that upgrades start from into $SCRATCH/old.
+unpack_old_version() {
+  local old levels=core/store/src/main/java/meridian/store/log/FeatureLevel.java
+  old=$(<packaging/upgrade-from)
+  git cat-file -e "$old" 2>/dev/null || { echo "This clone lacks the commit $old: run git fetch --unshallow." >&2; exit 1; }
+  mkdir "$SCRATCH/old"
+  git archive "$old" | tar -x -C "$SCRATCH/old"
+  # If no feature level was added since, the old version gives up its newest, so that there is an upgrade to finish.
+  sed -i "/$(grep -o 'NEWEST = .*;' $levels)/s/;/ - 1;/" "$SCRATCH/old/$levels"
+  # Its AOT training runs would take as long as the test.
+  sed -i '/^ *train$/d; /^train_in_background$/d; /bin\/meridian" aot-train /d' "$SCRATCH"/old/{meridian,packaging/package}
+}

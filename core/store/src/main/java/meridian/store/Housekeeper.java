@@ -68,13 +68,13 @@ final class Housekeeper implements AutoCloseable {
             return;
         }
         try (View view = machine.view()) {
-            if (view.state().featureLevel() != FeatureLevel.FIRST) {
+            if (view.state().featureLevel() != FeatureLevel.UNSET) {
                 return;
             }
         }
         threads.later(EARLY_TICK, () -> pollFeatureLevel(remaining - 1));
         if (replicator.status().role() == Role.LEADER && proposal.isDone()) {
-            raiseFeatureLevel(FeatureLevel.FIRST);
+            raiseFeatureLevel(FeatureLevel.UNSET);
         }
     }
 
@@ -105,7 +105,7 @@ final class Housekeeper implements AutoCloseable {
             propose(new StoreCommand.SetQuota(self, config.quotaBytes()));
         } else if (target > view.compactedRevision()) {
             propose(new StoreCommand.Compact(target));
-        } else if (choosesLevel && view.state().featureLevel() == FeatureLevel.FIRST) {
+        } else if (choosesLevel && view.state().featureLevel() == FeatureLevel.UNSET) {
             raiseFeatureLevel(view.state().featureLevel());
         }
     }

@@ -31,8 +31,12 @@ class FeatureLevelTest {
 
     @Test
     void a_command_that_a_member_does_not_support_stays_out_of_the_log() {
-        try (StoreGroup stores =
-                new StoreGroup(folder, 3, StoreConfig.DEFAULT, 1, node -> node.equals(OLD) ? 1 : FeatureLevel.NEWEST)) {
+        try (StoreGroup stores = new StoreGroup(
+                folder,
+                3,
+                StoreConfig.DEFAULT,
+                1,
+                node -> node.equals(OLD) ? FeatureLevel.FIRST : FeatureLevel.NEWEST)) {
             stores.awaitApplied(stores.leader().accounts().change(new AccessChange.AddRole("writer")));
             assertThat(stores.awaitRefusal(stores.leader().submit(CHECKSUM, ResultCodec.NUMBER)))
                     .isEqualTo(new StoreError.FeatureLevelTooLow(FeatureLevel.CHECKSUMS, 1));

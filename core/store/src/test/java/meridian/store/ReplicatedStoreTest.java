@@ -46,7 +46,7 @@ class ReplicatedStoreTest {
         store = ReplicatedStore.open(
                 machine, replicator, StoreConfig.DEFAULT, Machine.clock(), Machine.ticker(), Machine.randomness());
         // Raising the feature level takes an entry, and some tests count entries.
-        while (featureLevel() == FeatureLevel.FIRST) {
+        while (featureLevel() == FeatureLevel.UNSET) {
             TimeUnit.MILLISECONDS.sleep(5);
         }
     }

@@ -98,7 +98,7 @@ final class ScriptedReplicator implements Replicator {
 
     @Override
     public CompletableFuture<Integer> commonFeatureLevel() {
-        return CompletableFuture.completedFuture(FeatureLevel.FIRST);
+        return CompletableFuture.completedFuture(FeatureLevel.UNSET);
     }
 
     @Override

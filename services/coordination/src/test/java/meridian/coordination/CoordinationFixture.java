@@ -73,7 +73,7 @@ final class CoordinationFixture implements AutoCloseable {
     long entries() {
         Await.until("the feature level and the quota are set", () -> {
             try (View view = machine.view()) {
-                return view.state().featureLevel() != FeatureLevel.FIRST
+                return view.state().featureLevel() != FeatureLevel.UNSET
                         && view.quota() == StoreConfig.DEFAULT.quotaBytes();
             }
         });

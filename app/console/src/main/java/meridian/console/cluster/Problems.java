@@ -329,7 +329,7 @@ final class Problems {
 
     private static Stream<Problem> upgradeUnfinished(ClusterView view) {
         long level = view.self().number("featureLevel");
-        return level > FeatureLevel.FIRST
+        return level > FeatureLevel.UNSET
                         && view.nodes().stream()
                                 .allMatch(node -> node.isUp() && node.number("featureLevelKnown") > level)
                 ? Stream.of(warning(

@@ -49,7 +49,7 @@ public record State(
         Bytes catalogue) {
     /** Before the first entry. */
     public static final State EMPTY = new State(
-            Position.START, 1, 0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), FeatureLevel.FIRST, Bytes.EMPTY);
+            Position.START, 1, 0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), FeatureLevel.UNSET, Bytes.EMPTY);
 
     private static final byte[] KEY = {'s'};
     private static final byte[] CATALOGUE = {'c'};

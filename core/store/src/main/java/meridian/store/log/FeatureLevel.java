@@ -9,7 +9,10 @@ import meridian.access.Caller;
  * kind or form of command gets the next level here.
  */
 public final class FeatureLevel {
-    /** Every version supports this level, and a new group begins with it. */
+    /** A new group has this level until it has taken one from its members. It allows what {@link #FIRST} allows. */
+    public static final int UNSET = 0;
+
+    /** Every version supports this level. */
     public static final int FIRST = 1;
 
     /** Adds the comparison of replicas. */
@@ -26,7 +29,7 @@ public final class FeatureLevel {
             case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> of(inner);
 
             case StoreCommand.Checksum _ -> CHECKSUMS;
-            default -> FIRST;
+            default -> UNSET;
         };
     }
 }
