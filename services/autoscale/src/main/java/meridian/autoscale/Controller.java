@@ -45,10 +45,10 @@ final class Controller implements AutoCloseable {
     private Optional<Setup> setup = Optional.empty();
     private @Nullable Scaler scaler;
 
-    /** As this round has last read or written it. */
+    /** The pool as this round has last read or written it. */
     private Pool pool = Pool.NEW;
 
-    /** What depends on the target's file. */
+    /** The driver and the signals, which are created from the target's file. */
     private record Setup(ScaleState.Entry entry, Driver driver, Signals signals) {}
 
     /** Another controller or a user has changed the pool during the round. */
@@ -218,7 +218,7 @@ final class Controller implements AutoCloseable {
         return pool.token();
     }
 
-    /** The fence: a compare-and-set of the pool. */
+    /** Writes the pool by compare-and-set, which fences a controller that has been replaced. */
     private void commit(Function<Table.Txn, Pool> change) {
         pool = node.state().transact(txn -> {
             if (!rows.pool.get(txn).equals(Optional.of(pool))) {

@@ -28,7 +28,7 @@ final class Controllers implements AutoCloseable {
     private static final Duration IDLE_INTERVAL = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Unauthenticated clients of the gateway cause the wake-ups. */
+    /** Limits the rate of wake-ups, since unauthenticated clients of the gateway cause them. */
     private static final Duration WAKE_PAUSE = Duration.ofMillis(100);
 
     private final Resources resources;
@@ -160,7 +160,9 @@ final class Controllers implements AutoCloseable {
         return !targets.isEmpty();
     }
 
-    /** Of this node's controllers. The first live node adds the targets of regions that have none. */
+    /**
+     * Returns the states of this node's controllers. The first live node adds the targets of regions that have none.
+     */
     List<Condition.State> states() {
         boolean first = node.cluster().nodes(ClusterMember::isAlive).stream()
                 .limit(1)

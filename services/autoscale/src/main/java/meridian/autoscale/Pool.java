@@ -29,7 +29,10 @@ record Pool(
         return new Pool(controller, token, paused, size, decisions + 1);
     }
 
-    /** With the time as a floor, the tokens of a target that was deleted and created again continue to grow. */
+    /**
+     * Increments the fencing token. With the time as a floor, the tokens of a target that was deleted and created again
+     * continue to grow.
+     */
     Pool withNextToken(long unixMillis) {
         return new Pool(controller, Math.max(token + 1, unixMillis), paused, desired, decisions);
     }

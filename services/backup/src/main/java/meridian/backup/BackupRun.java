@@ -23,7 +23,7 @@ import meridian.spaces.SpaceBackup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One backup of the cluster, by this node. */
+/** Makes one backup of the cluster on this node. */
 record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task task, Meter meter) {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
     private static final int ITEMS_SUMMARIZED = 100;
@@ -92,7 +92,7 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
         }
     }
 
-    /** With the code of a real restore. Nothing else can be restored without the spaces. */
+    /** Loads the backup's spaces with the code of a real restore. Nothing else can be restored without the spaces. */
     private void testRestore(Repository repository, Manifest manifest, Path folder, Disk disk) {
         meter.begin("test restore");
         manifest.stored().stream()

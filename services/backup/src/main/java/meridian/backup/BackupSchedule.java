@@ -62,17 +62,17 @@ final class BackupSchedule {
         job.trigger();
     }
 
-    /** The time of the newest complete backup that the destination had at the last listing. */
+    /** Returns the time of the newest complete backup that the destination had at the last listing. */
     Instant newest() {
         return newest;
     }
 
-    /** That backup, if it is known to be damaged. */
+    /** Returns the newest complete backup if it is known to be damaged. */
     Optional<Backup> damaged() {
         return damaged;
     }
 
-    /** Why the destination cannot be used; empty if it can. */
+    /** Returns why the destination cannot be used; empty if it can. */
     String error() {
         return error;
     }

@@ -32,7 +32,9 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
                         "The configuration of " + task.node() + " does not enable the component for a " + kind + "."));
     }
 
-    /** All but the spaces, which the nodes started with. An item that fails does not hold up the others. */
+    /**
+     * Restores all items but the spaces, which the nodes started with. An item that fails does not hold up the others.
+     */
     void restoreCluster(BackupConfig config) throws InterruptedException {
         RestoreSource from = RestoreSource.JSON.decode().apply(node.restore().description());
         Repository repository = from.open(config.to(), node.environment().disk());

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Task(
         String id, Kind kind, String node, BackupApi.@Nullable RestoreItem item, boolean running, String error) {
-    /** What a task does. */
     public enum Kind {
         BACKUP,
         FULL_BACKUP,

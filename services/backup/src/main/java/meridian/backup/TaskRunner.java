@@ -72,7 +72,7 @@ final class TaskRunner implements AutoCloseable {
         }
     }
 
-    /** This node's destination. */
+    /** Returns this node's destination. */
     Repository repository() {
         Repository repository = new Repository(
                 config.get().requireDestination().open(node.environment().disk()), node.encryption());

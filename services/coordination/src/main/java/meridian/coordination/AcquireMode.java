@@ -22,40 +22,40 @@ sealed interface AcquireMode {
     /** The value of a key that holds both sides of a lock: it is exclusive until it releases one. */
     Bytes BOTH = Bytes.utf8("meridian:both");
 
-    /** The value of its key. */
+    /** Returns the value of its key. */
     Bytes value();
 
     QueueProgress progress(Ticket ticket, QueueSnapshot snapshot);
 
-    /** Why its turn can never come in the current state. */
+    /** Returns why its turn can never come in the current state. */
     default Optional<String> rejection(Ticket ticket, QueueSnapshot snapshot) {
         return Optional.empty();
     }
 
-    /** Whether a new request would be granted immediately. */
+    /** Returns whether a new request would be granted immediately. */
     boolean fits(QueueSnapshot snapshot);
 
-    /** The new value for the session's key, which is already in the queue; empty if the modes conflict. */
+    /** Returns the new value for the session's key, which is already in the queue; empty if the modes conflict. */
     default Optional<Bytes> joined(Bytes reported) {
         return Optional.of(reported);
     }
 
-    /** The conditions for changing this ticket's key to that value. */
+    /** Returns the conditions for changing this ticket's key to that value. */
     default List<Comparison> mayJoin(Keys keys, Ticket ticket) {
         return List.of();
     }
 
-    /** The error for a key with a conflicting value. */
+    /** Returns the error for a key with a conflicting value. */
     default String clash() {
         return "the session already has an entry with another mode: release that first";
     }
 
-    /** Whether a key with this value satisfies the request. */
+    /** Returns whether a key with this value satisfies the request. */
     default boolean isMetBy(Bytes reported) {
         return true;
     }
 
-    /** The same, as a store comparison. */
+    /** Returns the condition of {@link #isMetBy} as a comparison for the store. */
     default Comparison isMetAt(Bytes key) {
         return TxnOps.isThere(key);
     }

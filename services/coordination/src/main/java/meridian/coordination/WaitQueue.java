@@ -46,7 +46,7 @@ final class WaitQueue {
     private static final Logger LOG = LoggerFactory.getLogger(WaitQueue.class);
     private static final int BATCH_BYTES = 128 << 10;
 
-    /** So that one busy queue does not monopolize a thread. */
+    /** Limits the work of one turn, so that one busy queue does not monopolize a thread. */
     private static final int BATCHES_PER_TURN_MAX = 64;
 
     private final Keys keys;
@@ -113,12 +113,12 @@ final class WaitQueue {
         });
     }
 
-    /** No effect on a waiter whose wait is over. */
+    /** Ends a wait. It has no effect on a waiter whose wait is over. */
     void leave(Waiter waiter) {
         report(() -> remove(waiter));
     }
 
-    /** Whether another entry will hold after the current holder releases. */
+    /** Returns whether another entry will hold after the current holder releases. */
     boolean isLong() {
         return isLong;
     }
@@ -137,7 +137,7 @@ final class WaitQueue {
         report(() -> observers.remove(observer));
     }
 
-    /** The queue has no more users. */
+    /** Called when the queue has no more users. */
     void close() {
         report(() -> {
             closed = true;
@@ -344,7 +344,10 @@ final class WaitQueue {
         }
     }
 
-    /** After an unknown outcome it is retried unless its effect is seen by then: the condition applies it once. */
+    /**
+     * Handles the outcome of the transaction that grants a turn. After an unknown outcome it is retried unless its
+     * effect is seen by then: the condition applies it once.
+     */
     private void opened(Reply<TransactionResult> outcome) {
         if (outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header)) {
             openingUntil = result.succeeded() ? header.revision() : 0;

@@ -218,19 +218,19 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** A listener's bound address, with the actual port if it was configured as 0. */
+    /** Returns a listener's bound address, with the actual port if it was configured as 0. */
     public synchronized InetSocketAddress address(String listener) {
         return Objects.requireNonNull(entrances.get(listener), listener + " is not a listener")
                 .address();
     }
 
-    /** The bound port of each listener. */
+    /** Returns the bound port of each listener. */
     synchronized Map<String, Integer> ports() {
         return entrances.keySet().stream()
                 .collect(Collectors.toMap(name -> name, name -> address(name).getPort()));
     }
 
-    /** The admin listener's bound address, if it is enabled. */
+    /** Returns the admin listener's bound address, if it is enabled. */
     synchronized Optional<InetSocketAddress> adminAddress() {
         return Optional.ofNullable(admin).map(Admin::address);
     }
@@ -239,7 +239,7 @@ public final class Gateway implements AutoCloseable {
         return new GatewayControl(this, planner.metrics());
     }
 
-    /** Nearest first; none for a standalone gateway. */
+    /** Returns the cluster's regions, nearest first. A standalone gateway has none. */
     List<Tiers.Region> regions() {
         return context.node().map(node -> node.tiers().regions()).orElse(List.of());
     }
@@ -263,12 +263,12 @@ public final class Gateway implements AutoCloseable {
         return draining;
     }
 
-    /** The number of requests in flight, plus relayed connections. */
+    /** Returns the number of requests in flight, plus relayed connections. */
     public long underWay() {
         return proxy.underWay() + relayed.sum();
     }
 
-    /** Also aborts requests in flight; see {@link #drain}. */
+    /** Stops the gateway, and aborts requests in flight; see {@link #drain}. */
     @Override
     public void close() {
         // Outside the lock, because it waits for a job that takes it.

@@ -49,7 +49,7 @@ public final class AuthInterceptor {
         return unsent;
     }
 
-    /** Whether the client requires a leader and there is none. */
+    /** Returns whether the client requires a leader and there is none. */
     public boolean refuses(Metadata headers) {
         return leader.refuses(headers);
     }
@@ -70,7 +70,10 @@ public final class AuthInterceptor {
         return allowsUnauthenticated && !isHere ? Caller.UNAUTHENTICATED : Caller.ANONYMOUS;
     }
 
-    /** As above, after this node has applied all earlier grants. For checks against the node's local state. */
+    /**
+     * Admits a call, and waits until this node has applied all earlier grants, so that its local state can authorize
+     * the call.
+     */
     public CompletableFuture<CallContext> admitUpToDate(ServerCall<?, ?> call, Metadata headers) {
         return admit(call, headers)
                 .thenCompose(context -> context.user().isEmpty()

@@ -189,7 +189,7 @@ public final class EtcdErrors {
         };
     }
 
-    /** Whether the status is an access denial. */
+    /** Returns whether the status is an access denial. */
     public static boolean isRefusal(Status status) {
         return REFUSALS.contains(text(status));
     }
@@ -207,7 +207,10 @@ public final class EtcdErrors {
         };
     }
 
-    /** The outcome of a failed call. An unexpected exception is a bug: it is logged, and the client gets no details. */
+    /**
+     * Returns the outcome of a failed call. An unexpected exception is a bug: it is logged, and the client gets no
+     * details.
+     */
     public static CallOutcome of(Throwable failure) {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
@@ -236,12 +239,12 @@ public final class EtcdErrors {
         return "rpc error: code = " + code + " desc = " + text(status);
     }
 
-    /** For a request that was refused, and so not applied. */
+    /** Returns the exception for a request that was refused, and so not applied. */
     public static EtcdException because(Status status) {
         return new EtcdException(CallOutcome.refused(status));
     }
 
-    /** The reply of a successful request. */
+    /** Returns the reply of a successful request. */
     public static <T> Reply.Done<T> done(Reply<T> reply) {
         return switch (reply) {
             case Reply.Done<T> done -> done;

@@ -80,7 +80,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Served first;
     private final LargeRequests large;
 
-    /** The same in all spaces. */
+    /** The services that are the same in all spaces. */
     private final List<ServerServiceDefinition> common = new ArrayList<>();
 
     private final Server server;
@@ -264,9 +264,9 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * As above, and reports every call to the observer and the audit trail.
+     * Starts a server that reports every call to the observer and the audit trail.
      *
-     * @param sockets closed with it
+     * @param sockets are closed with the server
      */
     public static EtcdServer start(
             Sockets sockets,
@@ -294,12 +294,12 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** The port that clients connect to. */
+    /** Returns the port that clients connect to. */
     public int port() {
         return server.getPort();
     }
 
-    /** All served methods, so that a test can check its coverage. */
+    /** Returns all served methods, so that a test can check its coverage. */
     List<String> methods() {
         return server.getServices().stream()
                 .flatMap(service -> service.getMethods().stream())

@@ -39,10 +39,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolDetector.class);
     private static final int SHOWN_MAX = 16;
 
-    /** Per connection, before the event loop serves the others: large requests must not delay small ones. */
+    /**
+     * Limits the reads per connection, before the event loop serves the others: large requests must not delay small
+     * ones.
+     */
     private static final int READS_PER_TURN = 2;
 
-    /** More requests than one read can contain; reading pauses until they are served. */
+    /** This is more requests than one read can contain; reading pauses until they are served. */
     private static final int PIPELINED_MAX = 8_192;
 
     private final Sockets sockets;
@@ -145,7 +148,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         context.close();
     }
 
-    /** After TLS. A client without an acceptable certificate is refused there, which would otherwise go unrecorded. */
+    /**
+     * Audits failed TLS handshakes. A client without an acceptable certificate is refused there, which would otherwise
+     * go unrecorded.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof SslHandshakeCompletionEvent handshake

@@ -11,12 +11,12 @@ public interface RequestObserver {
     /** @param method the service and its method, such as {@code etcdserverpb.KV/Put} */
     Call began(String method);
 
-    /** For observers that also need the headers. */
+    /** Reports the start of a call, for observers that also need the headers. */
     default Call began(String method, Metadata headers) {
         return began(method);
     }
 
-    /** All metrics in Prometheus format, for clients that expect them at etcd's path. May be slow. */
+    /** Returns all metrics in Prometheus format, for clients that expect them at etcd's path. May be slow. */
     default String metrics() {
         return "";
     }

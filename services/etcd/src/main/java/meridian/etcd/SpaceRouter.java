@@ -49,12 +49,12 @@ final class SpaceRouter {
         return Objects.requireNonNullElse(headers.get(SPACE), spaceOfPort);
     }
 
-    /** Empty for the default space. */
+    /** Returns the store of a call's space. The result is empty for the default space. */
     Optional<Store> store(Metadata headers, String spaceOfPort) {
         return Optional.ofNullable(spaces.get(space(headers, spaceOfPort))).map(Target::store);
     }
 
-    /** @param service of the default space */
+    /** Wraps a service of the default space, so that calls for other spaces go to their services. */
     ServerServiceDefinition routed(ServerServiceDefinition service, String spaceOfPort) {
         return ServerInterceptors.intercept(service, new ServerInterceptor() {
             @Override

@@ -44,7 +44,7 @@ final class Attempt {
         }
     }
 
-    /** It fences all earlier attempts. */
+    /** Begins an attempt, which fences all earlier ones. */
     Attempt(Resources resources, Workers workers, FlowState.Deployed deployed) {
         this.resources = resources;
         this.workers = workers;
@@ -116,7 +116,7 @@ final class Attempt {
                 List.copyOf(resources.connections(version.captured().stream()).values()));
     }
 
-    /** Cheap enough for each poll. */
+    /** This check is cheap enough for each poll. */
     void requireAllowed() {
         Authorizer owner =
                 resources.node().access().authorizer(deployed.version().caller());
@@ -146,7 +146,10 @@ final class Attempt {
         }
     }
 
-    /** In a topic that was created again, the saved offsets mean something else. */
+    /**
+     * Refuses to continue if a resource is missing or a topic was replaced. In a topic that was created again, the
+     * saved offsets mean something else.
+     */
     void requireResources(Map<String, String> topicIds, Map<String, String> missing) {
         missing.forEach((path, error) -> {
             throw new Refusal(path + ": " + error + ".");
@@ -234,7 +237,10 @@ final class Attempt {
         resources.topics().abortTransactions(id -> names.precedes(id, oldestNeeded));
     }
 
-    /** By part, as of the last checkpoint. A staging topic ends with a commit marker, which is never read. */
+    /**
+     * Returns the lag of each source that reads a topic, as of the last checkpoint. A staging topic ends with a commit
+     * marker, which is never read.
+     */
     Map<String, Long> lags() {
         Map<String, Long> lags = new HashMap<>();
         sourceTopics()

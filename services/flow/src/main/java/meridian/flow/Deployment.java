@@ -1,7 +1,7 @@
 package meridian.flow;
 
 /**
- * What the commands have asked of a pipeline.
+ * Records what the commands have asked of a pipeline.
  *
  * @param id differs from that of a deleted pipeline of the same name
  * @param revision grows with each command

@@ -72,7 +72,7 @@ final class FlowState {
         return new JsonRow<>(state, "mask-key", String.class);
     }
 
-    /** The node that runs the pipeline, or has last run it. */
+    /** Returns the node that runs the pipeline, or has last run it. */
     JsonRow<String> host(String name) {
         return new JsonRow<>(state, HOSTS + name, String.class);
     }
@@ -231,7 +231,7 @@ final class FlowState {
                 RestoreAdvice.withoutState(deployed.pipeline));
     }
 
-    /** When a scheduled pipeline runs again. */
+    /** Returns when a scheduled pipeline runs again. */
     Optional<Long> nextRun(Deployed deployed) {
         return settled(deployed)
                 .filter(each -> each.state == PipelineState.FINISHED)

@@ -18,7 +18,7 @@ final class Runner implements AutoCloseable {
     private volatile @Nullable Execution execution;
     private Progress lastProgress = Progress.NONE;
 
-    /** @param revision of the deployment */
+    /** @param revision the revision of the deployment that the report is about */
     record Report(long revision, PipelineState state, String error, Progress progress) {
         static final Report NONE = new Report(0, PipelineState.STARTING, "", Progress.NONE);
     }
@@ -68,7 +68,7 @@ final class Runner implements AutoCloseable {
         }
     }
 
-    /** Empty unless it has a worker, or is starting one. */
+    /** Returns a report only while the pipeline has a worker, or is starting one. */
     Optional<Report> report() {
         return Optional.ofNullable(execution).map(Execution::report);
     }

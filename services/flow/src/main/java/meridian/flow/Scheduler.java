@@ -13,7 +13,7 @@ import meridian.component.NodeContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On the leader: assigns pipelines to nodes, and starts scheduled runs. */
+/** Assigns pipelines to nodes, and starts scheduled runs. It runs on the leader. */
 final class Scheduler {
     private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

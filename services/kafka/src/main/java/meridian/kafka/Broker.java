@@ -98,7 +98,7 @@ final class Broker implements AutoCloseable {
         static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0);
     }
 
-    /** Wired as in Kafka's own main class, which does not expose them. */
+    /** Creates the servers as Kafka's own main class does, which does not expose them. */
     private Broker(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
@@ -138,7 +138,10 @@ final class Broker implements AutoCloseable {
                 .forEach(processor -> guard.install(processor.selector()));
     }
 
-    /** Otherwise the first client could not create a topic with the default number of replicas. */
+    /**
+     * Waits until this many brokers are alive. Otherwise the first client could not create a topic with the default
+     * number of replicas.
+     */
     private void awaitBrokers(int count) {
         ListenerName listener = new ListenerName(BrokerSettings.CLIENTS);
         long begin = Machine.ticker().nanos();

@@ -19,7 +19,7 @@ import meridian.base.Address;
  * @param brokers by node name
  */
 record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
-    /** Tolerates two failures. More would only enlarge the quorum. */
+    /** Five controllers tolerate two failures. More would only enlarge the quorum. */
     static final int CONTROLLERS_MAX = 5;
 
     private static final int CONTROLLERS_MIN = 3;
@@ -112,7 +112,10 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         return Optional.ofNullable(brokers.get(node)).orElseThrow();
     }
 
-    /** The number of brokers that start together with this node's: the initial members at their first start, else one. */
+    /**
+     * Returns the number of brokers that start together with this node's: the initial members at their first start,
+     * else one.
+     */
     int startingWith(String node) {
         return of(node).founder() && !of(node).started()
                 ? (int) brokers.values().stream().filter(Entry::founder).count()
@@ -123,7 +126,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         return Math.min(ReplicationFactor.MAX, brokers.size());
     }
 
-    /** The controllers' bootstrap addresses. */
+    /** Returns the controllers' bootstrap addresses. */
     String controllers() {
         return brokers.values().stream()
                 .filter(Entry::controller)
@@ -131,7 +134,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                 .collect(Collectors.joining(","));
     }
 
-    /** The initial quorum, in Kafka's notation. */
+    /** Returns the initial quorum, in Kafka's notation. */
     String founders() {
         return brokers.values().stream()
                 .filter(entry -> entry.founder() && entry.controller())
@@ -139,7 +142,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                 .collect(Collectors.joining(","));
     }
 
-    /** Node names by broker id. */
+    /** Returns the node names by broker id. */
     Map<Integer, String> names() {
         return brokers.entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getValue().id(), Map.Entry::getKey));

@@ -60,7 +60,7 @@ final class Decommission {
         this.connection = connection;
     }
 
-    /** One step of the leader's job. */
+    /** Runs one step of the leader's job. */
     void run() throws InterruptedException, ExecutionException {
         Set<String> members = names(_ -> true);
         Set<String> draining = names(ClusterMember::draining);
@@ -160,7 +160,7 @@ final class Decommission {
         }
     }
 
-    /** The registered brokers of the members that stay. */
+    /** Returns the registered brokers of the members that stay. */
     Map<Integer, Site> targets(Admin admin, BrokerMap brokers) throws InterruptedException, ExecutionException {
         Set<Integer> registered =
                 admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());

@@ -70,7 +70,10 @@ public final class ReplicationFactor {
         return topicSettings.entrySet().containsAll(SINGLE_REPLICA.entrySet());
     }
 
-    /** Empty while the default with which the brokers have started applies. */
+    /**
+     * Returns the default factor for new topics. The result is empty while the default with which the brokers have
+     * started applies.
+     */
     Optional<Integer> current() {
         return row.get().map(Goal::factor).filter(_ -> !isConfigured());
     }
@@ -96,7 +99,7 @@ public final class ReplicationFactor {
                 && (!goal.reached || Math.min(goal.factor, load.internalReplicas()) < brokers.replicationFactor());
     }
 
-    /** One step of the leader's job. Returns whether it has nothing to do. */
+    /** Runs one step of the leader's job. Returns whether it has nothing to do. */
     boolean run(Broker.Load load) throws InterruptedException, ExecutionException {
         BrokerMap brokers = new BrokerRegistry(node.state()).read().orElseThrow();
         Goal goal = goal(brokers);

@@ -23,7 +23,10 @@ import meridian.postgres.failover.Topology;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** On the leader of the default space: collects the replicas' reports, stores the {@link Coordinator}'s decisions, and places replicas. */
+/**
+ * Collects the replicas' reports, stores the {@link Coordinator}'s decisions, and places replicas. It runs on the
+ * leader of the default space.
+ */
 final class Controller {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
     private static final Duration INTERVAL = Duration.ofMillis(250);
@@ -44,7 +47,7 @@ final class Controller {
     private long term;
     private Versions versions = new Versions(Set.of(), Map.of(), 0);
 
-    /** Since when the epoch has had no report from a primary, and since when the same standbys have kept up. */
+    /** Records since when the epoch has had no report from a primary, and since when the same standbys have kept up. */
     private record Timers(long epoch, long primarySeen, Set<String> standbys, long standbysChanged) {}
 
     private record Versions(Set<NodeId> alive, Map<Integer, Set<NodeId>> nodes, long nanos) {}

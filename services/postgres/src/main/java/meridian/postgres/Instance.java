@@ -73,7 +73,7 @@ final class Instance implements AutoCloseable {
 
     private record Published(Report report, String activity, long nanos) {}
 
-    /** What ends with the server's process. */
+    /** Holds the state that is discarded when the server's process exits. */
     private static final class Run {
         private final Server server;
         private final Standby standby;
@@ -260,7 +260,10 @@ final class Instance implements AutoCloseable {
         }
     }
 
-    /** Only while another node has the data. A directory that was initialized but not elected belongs to another server. */
+    /**
+     * Returns whether the replica must be copied again, which is allowed only while another node has the data. A
+     * directory that was initialized but not elected belongs to another server.
+     */
     private boolean needsClone() {
         boolean foreign = data.identity().orElseThrow().joined() == 0
                 && !database.topology().recorded().voters().contains(self());

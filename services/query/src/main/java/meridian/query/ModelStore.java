@@ -46,7 +46,7 @@ record ModelStore(NodeContext node) implements Models {
                 .orElseThrow(() -> new Refusal("This node runs no object storage: see files.startup."));
     }
 
-    /** Those that the user may read. */
+    /** Returns the names of the models that the user may read. */
     List<String> names(Authorizer user) {
         return names().filter(name -> user.use(ModelName.KIND, Permission.Action.READ, Bytes.utf8(name))
                         .isEmpty())
@@ -57,7 +57,7 @@ record ModelStore(NodeContext node) implements Models {
         return buckets().list(Buckets.SYSTEM, FOLDER, "/", KEYS_MAX).stream().map(key -> key.split("/", -1)[1]);
     }
 
-    /** Oldest first. */
+    /** Returns the matching versions of a model, oldest first. */
     List<ModelName> versions(ModelName model) {
         return buckets().list(Buckets.SYSTEM, FOLDER + model.name() + "/", "", KEYS_MAX).stream()
                 .filter(key -> key.endsWith(DESCRIPTION))

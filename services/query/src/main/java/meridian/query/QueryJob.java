@@ -61,7 +61,7 @@ final class QueryJob {
         this.access = new SourceAccess(sources, request, data, error::isDone);
     }
 
-    /** Blocks until it has succeeded or failed. */
+    /** Runs the task on a worker, and blocks until it has succeeded or failed. */
     void run(Worker worker, QueryConfig config) {
         Path links = folder.resolve("links");
         try (access) {

@@ -48,7 +48,7 @@ final class QueryJobs implements AutoCloseable {
             CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Tasks.VIRTUAL),
             this::check);
 
-    /** Those whose outcome the client has not fetched yet, by id. */
+    /** The jobs whose outcome the client has not fetched yet, by id. */
     private final Map<String, QueryJob> open = new ConcurrentHashMap<>();
 
     private final Set<QueryJob> withFiles = ConcurrentHashMap.newKeySet();

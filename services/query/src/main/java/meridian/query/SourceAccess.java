@@ -46,7 +46,10 @@ final class SourceAccess implements AutoCloseable {
     private final Set<Use> uses = ConcurrentHashMap.newKeySet();
     private final List<ObjectCache.Entry> pinned = new ArrayList<>();
 
-    /** As they were at their first use, so that the text of one version never gets the permissions of another. */
+    /**
+     * Keeps the views as they were at their first use, so that the text of one version never gets the permissions of
+     * another.
+     */
     private final Map<String, QueryApi.View> views = new ConcurrentHashMap<>();
 
     private int exports;
@@ -70,7 +73,7 @@ final class SourceAccess implements AutoCloseable {
         worker.handle(QueryWorkerApi.EXPORT, export -> current.get().export(export));
     }
 
-    /** Why the job may no longer use what it has used. */
+    /** Returns why the job may no longer use what it has used. */
     Optional<String> revocation() {
         return Optional.of("Permission denied: a login or a permission that the query needs was revoked.")
                 .filter(_ -> request.user().login().isPresent()

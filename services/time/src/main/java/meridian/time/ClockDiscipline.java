@@ -14,10 +14,10 @@ record ClockDiscipline(long tick, long time, double rate, long gap, double pace)
     private static final double PACE_GENTLE = 500e-6;
     private static final double PACE_HURRIED = 0.5;
 
-    /** If it is further behind than this, it steps forward. */
+    /** If the clock is further behind than this many nanoseconds, it steps forward. */
     private static final long STEP_FROM = 1_000_000_000L;
 
-    /** A clock with this reading and no offset. */
+    /** Returns a clock with this reading and no offset. */
     static ClockDiscipline from(long tick, long time) {
         return new ClockDiscipline(tick, time, 0, 0, PACE_GENTLE);
     }
@@ -29,7 +29,7 @@ record ClockDiscipline(long tick, long time, double rate, long gap, double pace)
     }
 
     /**
-     * The discipline from the interval's moment on.
+     * Returns the discipline from the interval's moment on.
      *
      * @param target where the clock should be
      */

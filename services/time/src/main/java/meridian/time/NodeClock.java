@@ -25,7 +25,7 @@ final class NodeClock {
         return knowledge;
     }
 
-    /** The machine's time until the first synchronisation, and monotonic from then on. */
+    /** Returns the machine's time until the first synchronisation, and monotonic from then on. */
     long unixNanos() {
         long stamp = courses.tryOptimisticRead();
         ClockDiscipline discipline = knowledge.discipline();
@@ -67,7 +67,7 @@ final class NodeClock {
 
     /** The estimate and both machine clocks, read together. */
     record Sample(TimeEstimate known, long tick, long wall) {
-        /** How much the offset between the two clocks has grown since the estimate's epoch. */
+        /** Returns how much the offset between the two clocks has grown since the estimate's epoch. */
         long slept() {
             return wall - tick - known.reading().distance();
         }

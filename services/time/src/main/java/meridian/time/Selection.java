@@ -34,7 +34,10 @@ public final class Selection {
         return from <= to ? Optional.of(new TimeInterval(spans.getFirst().tick(), from, to)) : Optional.empty();
     }
 
-    /** In time order; starts come before ends at the same time, since the intervals are closed. */
+    /**
+     * Returns the starts and ends of the intervals in time order; starts come before ends at the same time, since the
+     * intervals are closed.
+     */
     private static List<Edge> edges(List<TimeInterval> spans) {
         List<Edge> edges = new ArrayList<>(spans.size() * 2);
         for (TimeInterval span : spans) {

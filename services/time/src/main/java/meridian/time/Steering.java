@@ -17,15 +17,15 @@ public interface Steering {
 
     Steering NONE = () -> true;
 
-    /** Whether the clock has been unsteered since the last call. */
+    /** Returns whether the clock has been unsteered since the last call. */
     boolean isAbsent();
 
-    /** Based on the kernel's clock discipline state. */
+    /** Returns a detector that is based on the kernel's clock discipline state. */
     static Steering of(Optional<Kernel> kernel) {
         return kernel.<Steering>map(ByKernel::new).orElse(UNKNOWN);
     }
 
-    /** For one thread at a time. */
+    /** Detects steering from the kernel's clock discipline. Only one thread at a time may use it. */
     final class ByKernel implements Steering {
         private static final Logger log = LoggerFactory.getLogger(Steering.class);
 

@@ -117,14 +117,14 @@ public final class Timekeeper implements AutoCloseable {
     }
 
     /**
-     * The source of the node's timestamps: the machine's time until a server or a majority of nodes provides a better
-     * one, and monotonic from then on.
+     * Returns the source of the node's timestamps: the machine's time until a server or a majority of nodes provides a
+     * better one, and monotonic from then on.
      */
     public Clock clock() {
         return clock;
     }
 
-    /** The current time with its error bounds. */
+    /** Returns the current time with its error bounds. */
     public Now now() {
         return time.now();
     }
@@ -146,7 +146,7 @@ public final class Timekeeper implements AutoCloseable {
                 Stream.concat(ofServers, ofPtp).toList(), ptp.map(PtpLink::status), server.map(NtpServer::counts));
     }
 
-    /** The last day's history, oldest first. */
+    /** Returns the last day's history, oldest first. */
     public List<TimePoint> history() {
         return history.points();
     }

@@ -61,7 +61,10 @@ record Ensemble(String secret, Map<String, Server> servers, int lastId, Membersh
         return new Ensemble(secret, more, same ? lastId : id, membership, survivor);
     }
 
-    /** Not while others would take it for the server that had its address before, nor until a recovery has succeeded. */
+    /**
+     * Returns whether a server may start. It may not while others would take it for the server that had its address
+     * before, nor until a recovery has succeeded.
+     */
     boolean mayStart(Server server) {
         return membership.addresses().containsKey(server.id)
                 || (membership.version() > 0
@@ -95,7 +98,7 @@ record Ensemble(String secret, Map<String, Server> servers, int lastId, Membersh
         return new Ensemble(secret, kept, lastId, membership, survivor);
     }
 
-    /** For a new ensemble of one server. */
+    /** Marks the last server as the survivor of a recovery, which begins a new ensemble of one server. */
     Ensemble asRecovery() {
         return new Ensemble(secret, servers, lastId, membership, lastId);
     }

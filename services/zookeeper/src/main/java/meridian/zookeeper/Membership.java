@@ -15,7 +15,10 @@ import meridian.base.Address;
  * @param voters the other servers are observers
  */
 public record Membership(long version, Map<Integer, String> addresses, Set<Integer> voters) {
-    /** In ZooKeeper's syntax. Without client addresses, which Curator would use instead of those that it was given. */
+    /**
+     * Returns the servers in ZooKeeper's syntax. It omits client addresses, which Curator would use instead of those
+     * that it was given.
+     */
     public List<String> lines() {
         return new TreeMap<>(addresses)
                 .entrySet().stream()
@@ -26,7 +29,8 @@ public record Membership(long version, Map<Integer, String> addresses, Set<Integ
     }
 
     /**
-     * One reconfiguration towards the wanted voters. A server votes only once it has caught up, and before the one that it replaces leaves.
+     * Returns the result of one reconfiguration towards the wanted voters. A server votes only once it has caught up,
+     * and before the one that it replaces leaves.
      *
      * @param servers all that still have their data
      * @param serving those that are in sync with the leader

@@ -73,7 +73,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         return line.startsWith("ERROR") || line.startsWith("WARN: fsync") || line.contains("OutOfMemoryError");
     }
 
-    /** Empty unless it has exited or does not respond. */
+    /** Returns an error if the server has exited or does not respond, and otherwise an empty string. */
     String error() {
         return supervisor.status().error();
     }

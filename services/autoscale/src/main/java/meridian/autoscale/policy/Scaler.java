@@ -31,7 +31,7 @@ public record Scaler(long millis, double average, long activeMillis, Recent reco
     /** @param recommended before the limits and the damping */
     public record Decision(int size, int recommended, String reason, Scaler next) {}
 
-    /** When each number was last seen. */
+    /** Remembers when each number was last seen. */
     record Recent(Map<Integer, Long> seen) {
         Recent with(int number, long millis) {
             Map<Integer, Long> next = new HashMap<>(seen);

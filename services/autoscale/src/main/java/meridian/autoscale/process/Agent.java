@@ -32,7 +32,7 @@ import meridian.server.Refusal;
 
 /** Runs the instances that are assigned to this node, and keeps the ready ones in the registry. */
 public final class Agent implements AutoCloseable {
-    /** Followed by {@code REGION/TARGET}. */
+    /** The prefix of the fleets' keys, which continue with {@code REGION/TARGET}. */
     public static final String FLEETS = "fleets/";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -184,7 +184,7 @@ public final class Agent implements AutoCloseable {
         return new Address(node.locality().host(), port);
     }
 
-    /** Whether a gateway may still send requests to this port. One that is alive but slow to respond may. */
+    /** Returns whether a gateway may still send requests to this port. One that is alive but slow to respond may. */
     boolean isInUse(int port) {
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
         Map<NodeId, Boolean> used =
@@ -192,7 +192,10 @@ public final class Agent implements AutoCloseable {
         return used.size() < alive.size() || used.containsValue(true);
     }
 
-    /** Random, because several nodes may share a machine, and so that a stale address rarely leads to another service. */
+    /**
+     * Chooses a port at random, because several nodes may share a machine, and so that a stale address rarely leads to
+     * another service.
+     */
     synchronized int assignPort(String instance) {
         ports.remove(instance);
         for (int i = 0; i < PORT_ATTEMPTS_MAX; i++) {

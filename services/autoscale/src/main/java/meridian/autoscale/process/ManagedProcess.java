@@ -193,7 +193,7 @@ final class ManagedProcess implements Supervisor.Program {
         run.ifPresent(last -> last.process.destroy());
     }
 
-    /** One start of the command. */
+    /** Tracks the process of one start of the command. */
     private final class Run implements Supervisor.Instance {
         private final Process process;
         private int passed;
@@ -206,7 +206,10 @@ final class ManagedProcess implements Supervisor.Program {
             this.process = process;
         }
 
-        /** Also returns if the process has exited, which the supervisor then reports. */
+        /**
+         * Waits for the first passed health check. It also returns if the process has exited, which the supervisor then
+         * reports.
+         */
         void awaitHealthy() throws InterruptedException {
             long begun = ticker.nanos();
             while (!process.waitFor(spec.listens() ? START_POLL : CHECK_INTERVAL)) {
@@ -260,7 +263,10 @@ final class ManagedProcess implements Supervisor.Program {
             return failed == 0;
         }
 
-        /** Since the previous sample, with its descendants. Null at first. */
+        /**
+         * Returns the processor use of the process and its descendants since the previous sample, or null for the first
+         * one.
+         */
         synchronized @Nullable Double cpuPercent() {
             long now = ticker.nanos();
             if (cpuNanos < 0 || now - sampled >= CHECK_INTERVAL.toNanos()) {

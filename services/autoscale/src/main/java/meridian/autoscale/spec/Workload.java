@@ -5,17 +5,19 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
-/** What a target scales. */
+/** Describes what a target scales: processes, a Kubernetes workload, a webhook's service or a pipeline. */
 public sealed interface Workload permits ProcessSpec, Workload.Kubernetes, Workload.Webhook, Workload.Pipeline {
-    /** The key in the file. */
+    /** Returns the key in the file. */
     String driver();
 
-    /** The default time between decisions. */
+    /** Returns the default time between decisions. */
     Duration interval();
 
     record Kubernetes(String endpoint, String apiVersion, String namespace, String resource, String name)
             implements Workload {
-        /** Unless the node configures it, it is the API server of the node's own pod. */
+        /**
+         * The name of the default endpoint. Unless the node configures it, it is the API server of the node's own pod.
+         */
         public static final String DEFAULT_ENDPOINT = "kubernetes";
 
         private static final String SEGMENT = "[a-z0-9][a-z0-9.-]*";

@@ -33,13 +33,13 @@ public final class BackupWriter implements AutoCloseable {
     private long fullMillis;
     private long uploadedBytes;
 
-    /** Its methods may block to limit the rate, or throw to cancel the backup. */
+    /** Observes the progress of a backup. Its methods may block to limit the rate, or throw to cancel the backup. */
     public interface Listener {
         void begin(String item);
 
         void read(long bytes);
 
-        /** Immutable records that were not read. */
+        /** Reports the size of immutable records that did not have to be read. */
         void skipped(long bytes);
     }
 
@@ -110,7 +110,7 @@ public final class BackupWriter implements AutoCloseable {
         });
     }
 
-    /** As {@link #add}, but a failure of the source only makes the backup partial. */
+    /** Adds a source like {@link #add}, but a failure of the source only makes the backup partial. */
     public void tryAdd(BackupSource source) throws InterruptedException, ExecutionException {
         try {
             add(source);

@@ -108,7 +108,7 @@ final class PackWriter implements AutoCloseable {
         return tree;
     }
 
-    /** Whether the last upload failed. */
+    /** Returns whether the last upload failed. */
     boolean hasFailed() {
         return failed;
     }

@@ -48,7 +48,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     private static final Rpc.Codec<Manifest> JSON = Rpc.Codec.json(Manifest.class);
     private static final int CHECKSUM_BYTES = 32;
 
-    /** A file is missing, truncated or changed. */
+    /** Returns the error for a file that is missing, truncated or changed. */
     public static Failure damaged(String file) {
         return new Failure("The backup is damaged: " + file + " is missing or does not match its checksum.");
     }
@@ -81,7 +81,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return new Failure(damaged(pack).getMessage() + remedy);
     }
 
-    /** Those that exist, and that no reader has found damaged. */
+    /** Returns the packs that exist, and that no reader has found damaged. */
     Set<Long> usablePacks() {
         List<String> files = storage.names();
         Set<String> marks =
@@ -91,7 +91,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return packs;
     }
 
-    /** It reads no pack. */
+    /** Returns whether a backup is already known to be damaged, without reading any pack. */
     public boolean isKnownToBeDamaged(Backup backup) {
         return findManifest(backup)
                 .filter(found -> usablePacks().containsAll(found.packs().keySet()))
@@ -117,7 +117,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return storage.names().stream().filter(file -> file.matches(KEYRINGS + "\\p{XDigit}+"));
     }
 
-    /** The keyring that these keys open; empty if the backups are not encrypted. */
+    /** Returns the keyring that these keys open; empty if the backups are not encrypted. */
     public Optional<Keyring> keyring(MasterKeys keys, Disk disk) {
         List<String> files = keyringFiles().toList();
         if (files.isEmpty()) {
@@ -140,7 +140,10 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return keyringFiles().findAny().isPresent();
     }
 
-    /** With a key, only backups that it authenticates are accepted: whoever can write the storage could put others in their place. */
+    /**
+     * Returns a repository that decrypts with these keys. With a key, only backups that it authenticates are accepted:
+     * whoever can write the storage could put others in their place.
+     */
     public Repository unlock(MasterKeys keys, Disk disk) {
         Refusal.unless(
                 !keys.isSet() || isEncrypted(),
@@ -150,7 +153,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                 keyring(keys, disk).map(keyring -> keyring.unlock(keys, disk)).orElse(Encryption.NONE));
     }
 
-    /** Oldest first. Other files are ignored. */
+    /** Returns all backups, oldest first. Other files are ignored. */
     public List<Backup> all() {
         return storage.names().stream()
                 .map(BACKUP_FILE::matcher)
@@ -177,7 +180,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return findManifest(backup).orElseThrow(() -> damaged(backup.file()));
     }
 
-    /** Empty if it is damaged. */
+    /** Reads a backup's manifest. The result is empty if it is damaged. */
     public Optional<Manifest> findManifest(Backup backup) {
         Optional<Manifest> manifest = readChecked(backup.file()).flatMap(Repository::parse);
         Refusal.unless(
@@ -258,7 +261,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         return stored.length;
     }
 
-    /** Empty if it is missing or damaged. */
+    /** Reads a file and verifies its checksum. The result is empty if the file is missing or damaged. */
     Optional<byte[]> readChecked(String file) {
         try {
             byte[] both = encryption.decrypt(

@@ -10,6 +10,6 @@ public interface ClientHandler {
     /** Called at the end of a read, or when the client is writable again. */
     void run();
 
-    /** The client has disconnected. */
+    /** Called when the client has disconnected. */
     void end();
 }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * so a client that does not read blocks only itself. On both nodes a client is handled by its shard's thread.
  */
 final class ForwardingProxy {
-    /** From the client's node to the primary. */
+    /** Carries requests from the client's node to the primary. */
     private static final Service THERE = Service.named("cache-request", Service.Lane.BULK);
 
     private static final Service BACK = Service.named("cache-reply", Service.Lane.BULK);
@@ -119,10 +119,10 @@ final class ForwardingProxy {
             return unconfirmed < UNCONFIRMED_MAX;
         }
 
-        /** The window is open again. */
+        /** Called when the window is open again. */
         abstract void ready();
 
-        /** The peer is gone. */
+        /** Called when the peer is gone. */
         abstract void broken();
     }
 
@@ -274,7 +274,10 @@ final class ForwardingProxy {
             return hasCapacity();
         }
 
-        /** Back-pressure: while the session is blocked, further input is not acknowledged, and so no longer read. */
+        /**
+         * Returns the acknowledgement of a chunk. While the session is blocked, further input is not acknowledged, and
+         * so no longer read.
+         */
         CompletableFuture<byte[]> taken() {
             CompletableFuture<byte[]> response = new CompletableFuture<>();
             unanswered.add(response);
@@ -331,7 +334,7 @@ final class ForwardingProxy {
         }
     }
 
-    /** The shard has another primary: all its clients must reconnect. */
+    /** Disconnects all clients of a shard, so that they find its new primary. */
     void closeAll(int shard) {
         List.copyOf(passed.values()).stream()
                 .filter(each -> each.shard == shard)

@@ -26,7 +26,7 @@ final class ReplicationReceiver {
         this.cache = cache;
     }
 
-    /** @param followers of all shards, in order */
+    /** Passes incoming messages to the receivers, of which there is one for each shard, in order. */
     static void serve(Transport links, CacheThreads threads, List<ReplicationReceiver> followers) {
         links.serve(ReplicationSender.SERVICE, (_, message) -> {
             ByteReader in = new ByteReader(message);
@@ -39,7 +39,7 @@ final class ReplicationReceiver {
         });
     }
 
-    /** There is a newer primary: messages of an earlier one may still arrive, even at the newer one. */
+    /** Refuses earlier terms from now on. The messages of a former primary may still arrive, even at its successor. */
     void expect(long ownersTerm) {
         newest = Math.max(newest, ownersTerm);
     }
@@ -48,7 +48,7 @@ final class ReplicationReceiver {
         return new ShardMap.Holding(whole, term, position, false);
     }
 
-    /** This node was the primary until now, so it is complete. */
+    /** Marks this node's data as a complete replica, because it was the primary until now or has loaded a snapshot. */
     void inherit(long ownTerm, long ownPosition) {
         term = ownTerm;
         position = ownPosition;

@@ -30,7 +30,7 @@ import meridian.net.Transport;
 final class ReplicationSender implements ReplicationFeed {
     static final Service SERVICE = Service.named("cache-copy", Service.Lane.BULK);
 
-    /** A response: the message is out of sequence. */
+    /** The response to a message that is out of sequence. */
     static final byte LOST = 0;
 
     static final byte TAKEN = 1;
@@ -64,7 +64,7 @@ final class ReplicationSender implements ReplicationFeed {
     private int polls;
     private boolean lingering;
 
-    /** Read by other threads too. */
+    /** The number of replicas that are in sync. Other threads read it too. */
     private volatile int whole;
 
     private volatile long unconfirmedWrites;
@@ -78,7 +78,6 @@ final class ReplicationSender implements ReplicationFeed {
         this.loop = loop;
     }
 
-    /** One replica. */
     private final class Replica {
         private final NodeId node;
         private boolean copying = true;
@@ -182,7 +181,7 @@ final class ReplicationSender implements ReplicationFeed {
                         .orElse(position);
     }
 
-    /** Another node is the primary now. */
+    /** Called when another node is the primary now. */
     void stop() {
         replicas.clear();
         whole = 0;
@@ -241,13 +240,13 @@ final class ReplicationSender implements ReplicationFeed {
         }
     }
 
-    /** Whether the node is fully in sync. */
+    /** Returns whether the node is fully in sync. */
     boolean isComplete(NodeId node) {
         Replica copy = replicas.get(node);
         return copy != null && !copy.copying && !copy.lost && copy.confirmed == position;
     }
 
-    /** What a fail-over would lose now. For any thread. */
+    /** Returns how many writes a failover would lose now. Any thread may call it. */
     long unconfirmedWrites() {
         return unconfirmedWrites;
     }

@@ -23,7 +23,7 @@ final class RequestDecoder {
     /** A web page can make a browser send an HTTP request here, whose body would be run as inline commands. */
     private static final Set<String> HTTP = Set.of("post", "host:");
 
-    /** Enough for a login. */
+    /** Before a client has logged in, its commands may only be as large as a login needs. */
     private static final int UNAUTHENTICATED_ARGS_MAX = 10;
 
     private static final int UNAUTHENTICATED_ARG_BYTES_MAX = 16 << 10;
@@ -37,7 +37,7 @@ final class RequestDecoder {
     /** The read position in the input's array. */
     private int position;
 
-    /** @param bytesMax of one command */
+    /** @param bytesMax the maximum size of one command */
     RequestDecoder(int bytesMax) {
         this.bytesMax = bytesMax;
     }
@@ -128,7 +128,7 @@ final class RequestDecoder {
         return whole;
     }
 
-    /** Of the incomplete command. */
+    /** Returns the memory that the incomplete command takes. */
     long heldBytes() {
         return bytes + (long) count * Args.OVERHEAD;
     }
@@ -140,7 +140,7 @@ final class RequestDecoder {
         bytes = 0;
     }
 
-    /** The number after a line's type prefix, or {@link #INCOMPLETE}. */
+    /** Returns the number after a line's type prefix, or {@link #INCOMPLETE}. */
     private int number(byte[] in, int end, String problem) throws Malformed {
         int at = position + 1;
         boolean negative = at < end && in[at] == '-';
@@ -183,7 +183,7 @@ final class RequestDecoder {
         return args;
     }
 
-    /** At blanks outside quotes. */
+    /** Splits an inline command at blanks outside quotes. */
     private static byte[][] split(byte[] line, int length) throws Malformed {
         List<byte[]> found = new ArrayList<>();
         ByteArrayOutputStream word = new ByteArrayOutputStream();

@@ -37,13 +37,13 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private static final int UNAUTHENTICATED_RESPONSES_MAX = 16;
     private static final int UNREAD_MAX = 1 << 20;
 
-    /** Of replies that wait for an earlier one. */
+    /** A client is disconnected when this many bytes of replies wait for an earlier one. */
     private static final int UNDELIVERED_MAX = 32 << 20;
 
-    /** Beyond it, only the shard that the next reply waits for continues. */
+    /** While this many bytes of replies wait, only the shard that owes the next reply continues. */
     private static final int UNDELIVERED_WINDOW = 1 << 20;
 
-    /** They change the meaning of other replies, so those must arrive first. */
+    /** These commands change the meaning of other replies, so those must arrive first. */
     private static final Set<String> ALONE = Set.of(
             "auth",
             "client",
@@ -188,13 +188,13 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         }
     }
 
-    /** The command that had to run alone has completed. */
+    /** Called when the command that had to run alone has completed. */
     private void release() {
         held = false;
         run();
     }
 
-    /** In request order. */
+    /** Sends the complete replies to the client, in request order. */
     private void deliver() {
         List<ByteBuf> ready = new ArrayList<>();
         for (MergedReply first = responses.peek(); first != null && first.whole() != null; first = responses.peek()) {
@@ -230,7 +230,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         respond(0, _ -> Replies.text(line), _ -> {});
     }
 
-    /** The client's next reply. */
+    /** Reserves the place of the client's next reply. */
     private MergedReply respond(int parts, Replies.Merge merge, Consumer<ByteBuf> then) {
         MergedReply response =
                 new MergedReply(parts, merge, replyMode != ReplyMode.ON, bytes -> undelivered += bytes, then);
@@ -280,7 +280,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         return true;
     }
 
-    /** Nothing else runs until the first shard has replied. */
+    /** Sends a command to the first shard, and runs nothing else until that has replied. */
     private boolean forwardAlone(byte[][] args, int replies, Consumer<ByteBuf> then) {
         boolean can = forward(HOME, args, replies, reply -> {
             held = false;
@@ -439,7 +439,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         return new String(word, StandardCharsets.ISO_8859_1);
     }
 
-    /** Applies to all current and future sessions. */
+    /** Runs a command such as SELECT in all current and future sessions of the client. */
     private boolean setSessionState(String about, byte[][] args) {
         return forwardAlone(args, 1, reply -> {
             if (!Replies.isError(reply)) {

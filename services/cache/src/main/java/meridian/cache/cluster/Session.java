@@ -53,18 +53,18 @@ public final class Session implements ClientHandler, Client.Outlet {
     public interface Line {
         void send(ByteBuf replies);
 
-        /** Whether the client is writable. When it is again, {@link Session#run} must be called. */
+        /** Returns whether the client is writable. When it is again, {@link Session#run} must be called. */
         boolean isReady();
 
         /** Pauses or resumes reading. */
         void listen(boolean on);
 
-        /** After pending output. */
+        /** Closes the connection after pending output has been sent. */
         void close();
 
         ClientOrigin origin();
 
-        /** Schedules a task on the session's thread. For any thread. */
+        /** Schedules a task on the session's thread. Any thread may call it. */
         Future<?> later(long millis, Runnable task);
     }
 
@@ -93,7 +93,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         }
     }
 
-    /** Received bytes that have not been run yet. */
+    /** Returns the number of received bytes that have not been run yet. */
     int waitingBytes() {
         return incoming.bytes().readableBytes();
     }

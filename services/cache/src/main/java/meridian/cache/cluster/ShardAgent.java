@@ -79,10 +79,10 @@ final class ShardAgent {
     private volatile long reviewEnded;
     private volatile @Nullable Rpc<Request, Response> rpc;
 
-    /** At the last poll. A pause of the process since then is no loss of the leader. */
+    /** Whether the store had a leader at the last poll. A pause of the process since then is no loss of the leader. */
     private boolean hasLeader;
 
-    /** Then no other node can reassign its shards, even while there is no leader. */
+    /** If this node is the only member, no other can reassign its shards, even while there is no leader. */
     private boolean onlyMember;
 
     private long leaderSeen;
@@ -190,12 +190,12 @@ final class ShardAgent {
                         CacheThreads.direct(threads.control()));
     }
 
-    /** For any thread. */
+    /** Returns the map of this node's region. Any thread may call it. */
     ShardMap map() {
         return view.map();
     }
 
-    /** For any thread. */
+    /** Any thread may call this method. */
     ShardView view() {
         return view;
     }
@@ -215,7 +215,7 @@ final class ShardAgent {
         return maps.computeIfAbsent(of, _ -> ShardMap.empty(shards.size()));
     }
 
-    /** A new list. For any thread. */
+    /** Returns a new list of the nodes in other regions that may have subscribers. Any thread may call it. */
     List<NodeId> subscribersElsewhere() {
         return region.isEmpty() ? new ArrayList<>() : view.subscribersElsewhere(links.self());
     }

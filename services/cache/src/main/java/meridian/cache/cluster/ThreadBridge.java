@@ -77,7 +77,10 @@ final class ThreadBridge implements ClientHandler {
         }
     }
 
-    /** One direction, with flow control. Unacknowledged data is on the heap, and counts as client memory. */
+    /**
+     * Carries the data of one direction, with flow control. Unacknowledged data is on the heap, and counts as client
+     * memory.
+     */
     private static final class Pipe {
         private static final int WINDOW = 256 << 10;
         private static final int MESSAGE_OVERHEAD = 128;
@@ -88,10 +91,10 @@ final class ThreadBridge implements ClientHandler {
         private final Queue<byte[]> queue = new ConcurrentLinkedQueue<>();
         private volatile boolean discarded;
 
-        /** Used by the sender. */
+        /** The bytes in flight. Only the sender's thread uses it. */
         private long unacknowledged;
 
-        /** Since the last acknowledgement. Used by the receiver. */
+        /** The bytes received since the last acknowledgement. Only the receiver's thread uses it. */
         private long received;
 
         Pipe(Executor sender, Executor receiver, ClientMemory memory, Runnable onEviction, Session.Line owner) {
@@ -105,7 +108,7 @@ final class ThreadBridge implements ClientHandler {
                     owner);
         }
 
-        /** Frees the queued data without waiting for the receiver. For any thread. */
+        /** Frees the queued data without waiting for the receiver. Any thread may call it. */
         void discard() {
             discarded = true;
             queue.clear();

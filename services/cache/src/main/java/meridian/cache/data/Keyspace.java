@@ -13,8 +13,8 @@ import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys and values of a database. Keys and short strings are packed into large slabs, to keep garbage collection
- * cheap. An entry's address is valid until the next change.
+ * Holds all keys and values of a database. Keys and short strings are packed into large slabs, to keep garbage
+ * collection cheap. An entry's address is valid until the next change.
  *
  * <p>Entries are only appended. When an eighth of the memory is garbage, the emptiest slabs are compacted, a few
  * entries per change. The index is in hash order, as in {@link ByteMap}.
@@ -23,7 +23,7 @@ public final class Keyspace {
     /** The null address. */
     public static final long NONE = -1;
 
-    /** For keys without an expiry. */
+    /** The expiry of keys that do not expire. */
     public static final long NEVER = 0;
 
     public static final int KEY_BYTES_MAX = 0xFFFF;
@@ -32,7 +32,7 @@ public final class Keyspace {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Small enough not to be a humongous object for the collector. */
+    /** A slab is small enough not to be a humongous object for the collector. */
     private static final int SLAB_BITS = 20;
 
     private static final int SLAB_BYTES = (1 << SLAB_BITS) - 64;
@@ -75,17 +75,17 @@ public final class Keyspace {
         return size;
     }
 
-    /** The number of keys with an expiry. */
+    /** Returns the number of keys with an expiry. */
     public int ending() {
         return ending;
     }
 
-    /** Allocated memory, including garbage. */
+    /** Returns the allocated memory, including garbage. */
     public long bytes() {
         return (long) allocated * SLAB_BYTES + index.bytes() + objectBytes;
     }
 
-    /** Memory usage after compaction. */
+    /** Returns the memory usage after compaction. */
     public long liveBytes() {
         return liveBytes + index.bytes() + objectBytes;
     }
@@ -233,7 +233,7 @@ public final class Keyspace {
         return Arrays.copyOfRange(slab, at + HEADER, at + HEADER + keyLength(slab, at));
     }
 
-    /** The entry's expiry in Unix milliseconds, or {@link #NEVER}. */
+    /** Returns the entry's expiry in Unix milliseconds, or {@link #NEVER}. */
     public long end(long address) {
         return (long) LONG.get(slab(address), offset(address) + END);
     }
@@ -246,7 +246,7 @@ public final class Keyspace {
         LONG.set(slab(address), offset(address) + END, unixMillis);
     }
 
-    /** The memory usage of the key and its value. */
+    /** Returns the memory usage of the key and its value. */
     public long entryBytesWithValue(long address) {
         long outside = 0;
         if (isObject(address)) {
@@ -257,7 +257,7 @@ public final class Keyspace {
         return entryBytes(address) + Long.BYTES + outside;
     }
 
-    /** Its last access time, in the caller's units. */
+    /** Returns its last access time, in the caller's units. */
     public int touched(long address) {
         return (int) INT.get(slab(address), offset(address) + TOUCHED);
     }
@@ -270,7 +270,7 @@ public final class Keyspace {
         return slab(address)[offset(address) + KIND] == OBJECT;
     }
 
-    /** The value if it is not a string. */
+    /** Returns the value if it is not a string. */
     public @Nullable Collection collection(long address) {
         return isObject(address) && object(address) instanceof Collection collection ? collection : null;
     }
@@ -285,7 +285,7 @@ public final class Keyspace {
         return (int) INT.get(slab, at + HEADER + keyLength(slab, at));
     }
 
-    /** A view of a string value, valid until the next change. */
+    /** Returns a view of a string value, valid until the next change. */
     public Text text(long address) {
         if (isObject(address)) {
             byte[] text = (byte[]) object(address);
@@ -457,7 +457,7 @@ public final class Keyspace {
         return true;
     }
 
-    /** A random entry, not uniformly chosen, or {@link #NONE} if there is none. */
+    /** Returns a random entry, not uniformly chosen, or {@link #NONE} if there is none. */
     public long random(Randomness randomness) {
         return size == 0 ? NONE : index.random(randomness);
     }

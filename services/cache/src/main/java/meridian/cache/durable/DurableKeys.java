@@ -55,7 +55,7 @@ public final class DurableKeys implements ExternalKeys {
     private long waitingBytes;
     private CompletableFuture<?> sweep = COMPLETED;
 
-    /** @param prefixes of durable keys, or of their hash tags */
+    /** @param prefixes a key is durable if its name or its hash tag begins with one of them */
     public DurableKeys(
             List<String> prefixes,
             SystemState state,
@@ -135,7 +135,7 @@ public final class DurableKeys implements ExternalKeys {
         }
     }
 
-    /** One command, or a transaction. */
+    /** Executes one command or transaction on durable keys. */
     private final class Request {
         private final Cache cache;
         private final Client client;

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.access.Caller;
 
-/** Authentication and authorization. Called by the shard's thread, so it must not block. */
+/** Authenticates clients and authorizes their commands. The shard's thread calls it, so it must not block. */
 public interface AccessRules {
     /** Allows everything. */
     AccessRules NONE = new AccessRules() {
@@ -24,10 +24,13 @@ public interface AccessRules {
         }
     };
 
-    /** The error reply if the client may not run this command. */
+    /** Returns the error reply if the client may not run this command. */
     Optional<String> refusal(Client client, Command command, byte[][] args);
 
-    /** As {@link #refusal}, for a command that the client has not sent: it leaves no entry in the audit log. */
+    /**
+     * Returns whether the client could run a command that it has not sent. Unlike {@link #refusal}, it leaves no entry
+     * in the audit log.
+     */
     default boolean allows(Client client, Command command, byte[][] args) {
         return refusal(client, command, args).isEmpty();
     }
@@ -43,7 +46,7 @@ public interface AccessRules {
         return false;
     }
 
-    /** Whether users and roles are known. Until then every client would count as unauthenticated. */
+    /** Returns whether users and roles are known. Until then every client would count as unauthenticated. */
     default boolean isReady() {
         return true;
     }

@@ -22,7 +22,7 @@ import meridian.cache.engine.BlockedClients.Watched;
 import meridian.cache.engine.Command.Flag;
 import org.jspecify.annotations.Nullable;
 
-/** All databases, and the sequential command executor. Used by one thread. */
+/** Holds the databases of one shard, and executes commands on them one at a time. Only the shard's thread uses it. */
 public final class Cache {
     public static final int DATABASES = 16;
 
@@ -118,7 +118,10 @@ public final class Cache {
         broadcast = next;
     }
 
-    /** One for each client database. They are accounted and replicated alike, but invisible to clients. */
+    /**
+     * Adds a hidden database for each client database. They are accounted and replicated alike, but invisible to
+     * clients.
+     */
     public List<Database> addHiddenDatabases() {
         List<Database> more = IntStream.range(all.size(), all.size() + DATABASES)
                 .mapToObj(number -> new Database(number, this))
@@ -127,7 +130,7 @@ public final class Cache {
         return more;
     }
 
-    /** With the hidden ones. */
+    /** Returns all databases, including the hidden ones. */
     public List<Database> allDatabases() {
         return all;
     }
@@ -174,12 +177,12 @@ public final class Cache {
         reclaimer.used(key);
     }
 
-    /** The start time of the running commands, in Unix milliseconds. */
+    /** Returns the start time of the running commands, in Unix milliseconds. */
     public long now() {
         return now;
     }
 
-    /** The clock for access times. */
+    /** Returns the seconds since the cache's start, in which access times are recorded. */
     int seconds() {
         return (int) ((now - begin) / SECOND);
     }
@@ -188,7 +191,7 @@ public final class Cache {
         return (now - begin) / SECOND;
     }
 
-    /** An entry's idle time. */
+    /** Returns an entry's idle time. */
     public long idleSeconds(Database database, long address) {
         return (long) seconds() - database.keys().touched(address);
     }
@@ -209,7 +212,7 @@ public final class Cache {
         return changes;
     }
 
-    /** The number of in-sync replicas. */
+    /** Returns the number of in-sync replicas. */
     public int replicas() {
         return journal.replicas();
     }
@@ -259,7 +262,7 @@ public final class Cache {
         outbox.flush();
     }
 
-    /** Whether subscriber output must be flushed before the next command. */
+    /** Returns whether subscriber output must be flushed before the next command. */
     public boolean isFlushDue() {
         return outbox.isDue();
     }
@@ -268,7 +271,7 @@ public final class Cache {
         return rules.isUnauthenticated(client.caller(), client.outlet().origin().isLocal());
     }
 
-    /** Whether the client is blocked, so that its next command must wait. */
+    /** Returns whether the client is blocked, so that its next command must wait. */
     public boolean isWaiting(Client client) {
         return waiting.isWaiting(client);
     }
@@ -333,7 +336,6 @@ public final class Cache {
         }
     }
 
-    /** @param frame the execution context */
     void run(Client client, Command command, byte[][] args, Reply reply, Call.Frame frame) {
         int length = reply.length();
         Client before = acting;
@@ -424,7 +426,7 @@ public final class Cache {
         }
     }
 
-    /** A command of a script. The reply goes where the script can read it. */
+    /** Runs a command of a script. The reply goes where the script can read it. */
     public void runInScript(Call script, byte[][] args, ByteBuf out, boolean third) {
         Reply reply = new Reply(out, third);
         Command command = commands.find(args[0]);
@@ -532,7 +534,10 @@ public final class Cache {
 
     // Changes.
 
-    /** Notifies all interested parties. */
+    /**
+     * Reports a changed key to the listener, and to clients that watch it, track it, wait for it or subscribe to its
+     * events.
+     */
     void changed(Database database, byte[] key, Event event, String name) {
         if (database.isHidden()) {
             return;
@@ -553,7 +558,10 @@ public final class Cache {
         return topics.publish(kind, channel, message);
     }
 
-    /** As above, and to the subscribers of other shards and regions, who are not counted. */
+    /**
+     * Publishes a message here and to the subscribers of other shards and regions. Returns the number of local
+     * receivers.
+     */
     public int publishEverywhere(byte[] channel, byte[] message) {
         UndoLog.onCommit(() -> broadcast.accept(channel, message));
         return publish(PubSub.Kind.CHANNEL, channel, message);

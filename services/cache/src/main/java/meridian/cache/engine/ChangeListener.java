@@ -4,17 +4,17 @@ package meridian.cache.engine;
 public interface ChangeListener {
     ChangeListener NONE = new ChangeListener() {};
 
-    /** Before a command that writes. Throws a {@link CommandError} to refuse it. */
+    /** Called before a command that writes. Throws a {@link CommandError} to refuse it. */
     default void admit(Command command) {}
 
     /**
-     * In the middle of a command: it must change nothing.
+     * Called for each changed key in the middle of a command, so it must change nothing.
      *
-     * @param event as keyspace notifications call it
+     * @param event the name of the keyspace notification
      */
     default void changed(Database database, byte[] key, String event) {}
 
-    /** After a command that writes, also one of a script or a transaction. */
+    /** Called after a command that writes, also one of a script or a transaction. */
     default void wrote(Database database, Command command, byte[][] args) {}
 
     default void evicted(Database database, byte[] key) {}

@@ -56,7 +56,7 @@ public final class Client {
 
     /** The client's connection. */
     public interface Outlet {
-        /** Where replies are written. */
+        /** Returns the buffer to which replies are written. */
         ByteBuf buffer();
 
         /** Sends what has been written. */
@@ -65,10 +65,10 @@ public final class Client {
         /** Resumes the commands received while the client was blocked. */
         void resume();
 
-        /** Does something later on the shard's thread. */
+        /** Schedules a task on the shard's thread. */
         Future<?> later(long millis, Runnable task);
 
-        /** After pending output. */
+        /** Closes the connection after pending output has been sent. */
         void close();
 
         ClientOrigin origin();

@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Keys that are stored elsewhere, and whose commands run there. Called by the shard's thread. */
+/** Executes the commands on keys that are stored outside the shard. The shard's thread calls it. */
 public interface ExternalKeys {
     ExternalKeys NONE = new ExternalKeys() {
         @Override
@@ -14,7 +14,7 @@ public interface ExternalKeys {
         }
     };
 
-    /** Whether the command names any of them. */
+    /** Returns whether the command names any of them. */
     boolean areNamed(Command command, byte[][] args);
 
     /** Replies to the client, now or later. Returns false if it does not handle the command. */

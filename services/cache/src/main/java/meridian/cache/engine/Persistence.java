@@ -15,7 +15,7 @@ public interface Persistence {
         ALWAYS
     }
 
-    /** How many copies have fsynced a write: the reply to {@code WAITAOF}. */
+    /** Counts the copies that have fsynced a write, for the reply to {@code WAITAOF}. */
     record Fsynced(long local, long replicas) {
         public static final Fsynced NOWHERE = new Fsynced(0, 0);
 
@@ -32,17 +32,17 @@ public interface Persistence {
         return mode() != Mode.NONE;
     }
 
-    /** Whether a backup is being restored. */
+    /** Returns whether a backup is being restored. */
     default boolean isLoading() {
         return false;
     }
 
-    /** Why commands that add data are refused. */
+    /** Returns why commands that add data are refused. */
     default Optional<String> diskRefusal() {
         return Optional.empty();
     }
 
-    /** Whether output has to wait for {@link #afterCommit}. */
+    /** Returns whether output has to wait for {@link #afterCommit}. */
     default boolean holdsReplies() {
         return false;
     }
@@ -52,7 +52,7 @@ public interface Persistence {
         action.run();
     }
 
-    /** A live count of the copies that have fsynced all writes before this call. */
+    /** Returns a live count of the copies that have fsynced all writes before this call. */
     default Supplier<Fsynced> fsynced() {
         return () -> Fsynced.NOWHERE;
     }
@@ -62,12 +62,12 @@ public interface Persistence {
         return () -> {};
     }
 
-    /** {@code BGREWRITEAOF}. */
+    /** Starts a rewrite of the file, for {@code BGREWRITEAOF}. */
     default void rewrite() {
         throw new CommandError("ERR there is no append only file: set cache.persistence in the node's configuration");
     }
 
-    /** More lines for {@code INFO persistence}. */
+    /** Returns additional lines for {@code INFO persistence}. */
     default List<String> info() {
         return List.of();
     }

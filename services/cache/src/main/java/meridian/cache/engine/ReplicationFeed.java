@@ -2,9 +2,9 @@ package meridian.cache.engine;
 
 import java.util.function.IntConsumer;
 
-/** The replication feed: receives changes for the replicas. Called by the shard's thread. */
+/** Receives a shard's changes for its replicas. The shard's thread calls it. */
 public interface ReplicationFeed {
-    /** For a cache without replicas. */
+    /** The feed of a cache without replicas discards all changes. */
     ReplicationFeed NONE = new ReplicationFeed() {
         @Override
         public void changed(Database database, long now, Command command, byte[][] args) {
@@ -39,7 +39,7 @@ public interface ReplicationFeed {
     /** Called after a batch of commands. */
     void send();
 
-    /** The number of in-sync replicas. */
+    /** Returns the number of in-sync replicas. */
     int replicas();
 
     /**

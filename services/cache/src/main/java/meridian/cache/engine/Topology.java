@@ -2,9 +2,9 @@ package meridian.cache.engine;
 
 import java.util.List;
 
-/** The slot assignment, for cluster-aware clients. */
+/** Tells cluster-aware clients which nodes hold each slot. */
 public interface Topology {
-    /** All shards are local. */
+    /** The topology of a standalone cache, whose shards are all local. */
     record Alone(int shard, int shards) implements Topology {
         @Override
         public String self() {
@@ -17,29 +17,25 @@ public interface Topology {
         }
     }
 
-    /**
-     * A node's client address.
-     *
-     * @param name of the node
-     */
+    /** A node's name and client address. */
     record Place(String name, String host, int port) {}
 
     /** A slot range, with its primary and replicas. */
     record Part(int first, int last, Place primary, List<Place> replicas) {}
 
-    /** The node's name. */
+    /** Returns the node's name. */
     String self();
 
-    /** This cache's shard. */
+    /** Returns this cache's shard. */
     int shard();
 
     int shards();
 
-    /** Whether the key belongs to this shard. */
+    /** Returns whether the key belongs to this shard. */
     default boolean has(byte[] key) {
         return shards() == 1 || Slot.shard(Slot.of(key), shards()) == shard();
     }
 
-    /** The ranges that have a primary now. */
+    /** Returns the ranges that have a primary now. */
     List<Part> parts();
 }

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 final class Election {
     private static final Logger LOG = LoggerFactory.getLogger(Election.class);
 
-    /** How long it waits for the remaining voters, which may have uncommitted writes that {@code everysec} has acknowledged. */
+    /**
+     * A candidate waits this many polls for the remaining voters, which may have uncommitted writes that
+     * {@code everysec} has acknowledged.
+     */
     private static final int GRACE_POLLS = 2;
 
     private final ShardCopy copy;

@@ -92,7 +92,10 @@ public final class PersistentShard implements Persistence {
     private @Nullable Election election;
     private @Nullable Primary primary;
 
-    /** Lower ones are refused. Each epoch is in the store before it is used, so a restarted node reads it there. */
+    /**
+     * The highest epoch that this node has seen; lower ones are refused. Each epoch is in the store before it is used,
+     * so a restarted node reads it there.
+     */
     private long epoch;
 
     private boolean knowsEpoch;
@@ -151,7 +154,7 @@ public final class PersistentShard implements Persistence {
         return primary != null && primary.isServing() ? primary.requestChecksums(request) : List.of();
     }
 
-    /** For any thread. */
+    /** Returns this copy's checksum for a request, if that is the latest one. Any thread may call it. */
     Optional<Future<StateChecksum>> checksum(long request) {
         return copy.checksum().flatMap(newest -> newest.resultOf(request));
     }
@@ -295,7 +298,7 @@ public final class PersistentShard implements Persistence {
         copy.apply(batch);
     }
 
-    /** After a failure the memory may not match the file. */
+    /** Changes the copy, and stops the node if that fails, since the memory may then not match the file. */
     private boolean guarded(Runnable change) {
         try {
             change.run();
@@ -315,24 +318,24 @@ public final class PersistentShard implements Persistence {
         return copy.position();
     }
 
-    /** Whether it is the primary, and a majority is in sync. Otherwise no command may run. */
+    /** Returns whether it is the primary, and a majority is in sync. Otherwise no command may run. */
     public boolean isServing() {
         return primary != null && primary.isServing();
     }
 
-    /** Whether that node is the primary and commits writes. Only its replicas and the node itself know. */
+    /** Returns whether that node is the primary and commits writes. Only its replicas and the node itself know. */
     public boolean isWritableOn(String node) {
         return primary != null
                 ? primary.isWritable()
                 : node.equals(servingPrimary) && polls - lastMessage <= SILENT_POLLS_MAX;
     }
 
-    /** Whether it has a complete copy from the latest primary. */
+    /** Returns whether it has a complete copy from the latest primary. */
     public boolean isCurrent() {
         return !copy.isPartial() && epoch > 0 && position().epoch() == epoch;
     }
 
-    /** Whether it is a candidate that cannot win, so that another one has to be nominated. */
+    /** Returns whether it is a candidate that cannot win, so that another one has to be nominated. */
     public boolean isBehind() {
         return election != null && election.isBehind();
     }
@@ -341,7 +344,7 @@ public final class PersistentShard implements Persistence {
         return primary != null && primary.hasAllWrites(node);
     }
 
-    /** Only the primary knows; a candidate has to assume it. */
+    /** Returns whether a node may be a voter. Only the primary knows; a candidate has to assume it. */
     public boolean mayBeVoter(String node) {
         return primary == null || primary.isVoter(node);
     }
@@ -350,7 +353,9 @@ public final class PersistentShard implements Persistence {
         return primary == null ? 0 : primary.uncommittedWrites();
     }
 
-    /** Whether this process became the primary when most voters had lost their files. For any thread. */
+    /**
+     * Returns whether this process became the primary when most voters had lost their files. Any thread may call it.
+     */
     public boolean mayHaveLostWrites() {
         return electedWithoutQuorum;
     }

@@ -59,7 +59,7 @@ final class Primary implements ReplicationFeed {
     private boolean serving;
     private boolean closed;
 
-    /** Read by other threads too. */
+    /** The number of replicas that are in sync. Other threads read it too. */
     private volatile int inSync;
 
     private record Uncommitted(long index, int bytes, int writes, long poll) {}
@@ -83,7 +83,7 @@ final class Primary implements ReplicationFeed {
         return epoch;
     }
 
-    /** Whether a majority is in sync. */
+    /** Returns whether a majority is in sync. */
     boolean isServing() {
         return serving;
     }
@@ -173,7 +173,10 @@ final class Primary implements ReplicationFeed {
         }
     }
 
-    /** In a task of its own, so that the batch has whole commands, and those of all clients that are ready. */
+    /**
+     * Ends the current batch in a task of its own, so that the batch has whole commands, and those of all clients that
+     * are ready.
+     */
     private void sealSoon() {
         if (!sealScheduled) {
             sealScheduled = true;
@@ -255,7 +258,7 @@ final class Primary implements ReplicationFeed {
         onProgress.accept(theirEpoch);
     }
 
-    /** Of the batch with the latest write, which may still be open. */
+    /** Returns the index of the batch with the latest write, which may still be open. */
     private long lastIndex() {
         return copy.position().index() + (writes > 0 ? 1 : 0);
     }

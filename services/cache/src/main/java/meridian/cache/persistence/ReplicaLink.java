@@ -18,7 +18,7 @@ final class ReplicaLink {
     private static final int PART_BYTES = 512 << 10;
     private static final int IN_FLIGHT_BYTES_MAX = 2 << 20;
 
-    /** Counted for each message, which limits their number too. */
+    /** This overhead is counted for each message, which limits their number too. */
     private static final int MESSAGE_BYTES = 8 << 10;
 
     private static final int QUEUED_BYTES_MAX = 32 << 20;
@@ -154,12 +154,12 @@ final class ReplicaLink {
         sendQueued();
     }
 
-    /** An index; 0 unless the replica is in sync. */
+    /** Returns the index of the last batch that the replica has applied, or 0 unless it is in sync. */
     long applied() {
         return applied;
     }
 
-    /** As above. */
+    /** Returns the index of the last batch that the replica has fsynced, or 0 unless it is in sync. */
     long fsynced() {
         return fsynced;
     }

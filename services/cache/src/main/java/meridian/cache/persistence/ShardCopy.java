@@ -22,7 +22,7 @@ final class ShardCopy {
     private final Limits limits;
     private final ReplicationBacklog backlog;
 
-    /** Of the file, including its queue. */
+    /** The position of the last batch in the file or in its write queue. */
     private Position position = Position.NONE;
 
     /** During a full sync the memory has a part of the new data, while the file keeps the old. */
@@ -35,7 +35,7 @@ final class ShardCopy {
     private long rewrites;
     private volatile Optional<ShardChecksum> checksum = Optional.empty();
 
-    /** In bytes, as Redis' {@code auto-aof-rewrite-min-size} and {@code repl-backlog-size}. */
+    /** The sizes in bytes that Redis calls {@code auto-aof-rewrite-min-size} and {@code repl-backlog-size}. */
     record Limits(long rewriteMin, int backlog) {}
 
     ShardCopy(Cache cache, RecordFile file, ShardHost host, Limits limits) {
@@ -71,7 +71,7 @@ final class ShardCopy {
         return corruption;
     }
 
-    /** Blocks. A corrupt file is kept until a full sync replaces it. */
+    /** Replays the file into memory, and blocks meanwhile. A corrupt file is kept until a full sync replaces it. */
     void load() {
         reset();
         try {
@@ -101,7 +101,7 @@ final class ShardCopy {
         checksum = Optional.of(new ShardChecksum(cache, request));
     }
 
-    /** For any thread. */
+    /** Any thread may call this method. */
     Optional<ShardChecksum> checksum() {
         return checksum;
     }
@@ -163,7 +163,7 @@ final class ShardCopy {
         position = batch.position();
     }
 
-    /** What a replica at that position lacks; empty if it needs a full sync. */
+    /** Returns what a replica at that position lacks; empty if it needs a full sync. */
     Optional<List<Batch>> since(Position from) {
         List<Batch> missing = backlog.after(from);
         return missing.isEmpty() && !from.equals(position) ? Optional.empty() : Optional.of(missing);
@@ -179,7 +179,9 @@ final class ShardCopy {
         rewriteRequested = true;
     }
 
-    /** All executed commands must have been logged. */
+    /**
+     * Starts a rewrite of the file if it has grown enough, or on request. All executed commands must have been logged.
+     */
     void rewriteIfDue() {
         boolean due = rewriteRequested || file.size() > Math.max(limits.rewriteMin(), 2 * file.baseSize());
         if (due && !rewriting && !partial && !position.equals(Position.NONE) && host.hasDiskSpace(cache.usedBytes())) {

@@ -33,7 +33,7 @@ public final class RegionSync {
      */
     private static final long GRACE_MILLIS = 10_000;
 
-    /** In a response, instead of the receiver's {@link RegionReplica#writer}. */
+    /** A receiver that refuses a batch responds with this value instead of its {@link RegionReplica#writer}. */
     private static final long REFUSED = 0;
 
     private final Cache cache;
@@ -53,7 +53,7 @@ public final class RegionSync {
      */
     public record Stats(long backlog, long forgotten) {}
 
-    /** @param region of this node */
+    /** @param region the region of this node */
     public RegionSync(Cache cache, Regions regions, String region, Transport links, Executor loop) {
         this.cache = cache;
         this.regions = regions;
@@ -88,7 +88,7 @@ public final class RegionSync {
                 metrics.forgotten + early);
     }
 
-    /** This node is no longer the shard's primary. */
+    /** Called when this node is no longer the shard's primary. */
     public void stop() {
         replica = null;
         cache.listen(ChangeListener.NONE);
@@ -97,7 +97,7 @@ public final class RegionSync {
         metrics = new Stats(0, metrics.forgotten);
     }
 
-    /** For any thread. */
+    /** Any thread may call this method. */
     public Stats metrics() {
         return metrics;
     }
@@ -136,12 +136,12 @@ public final class RegionSync {
         return new ByteWriter(Long.BYTES).u64(own.writer()).toArray();
     }
 
-    /** The response of a node that does not serve the shard. */
+    /** Returns the response of a node that does not serve the shard. */
     public static byte[] refusal() {
         return new ByteWriter(Long.BYTES).u64(REFUSED).toArray();
     }
 
-    /** Another region. One batch is in flight at a time, and resent until it is confirmed. */
+    /** Sends deltas to another region. One batch is in flight at a time, and resent until it is confirmed. */
     private final class Peer {
         private final Backlog backlog = new Backlog(states, cache.topology().shards());
         private NodeId primary;
@@ -162,7 +162,7 @@ public final class RegionSync {
             }
         }
 
-        /** After the commands that run now. */
+        /** Schedules the next batch, which is sent after the commands that run now. */
         void wake() {
             if (!busy && batch.length == 0) {
                 busy = true;

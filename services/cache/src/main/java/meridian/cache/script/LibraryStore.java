@@ -7,10 +7,13 @@ import meridian.base.Bytes;
 
 /** Holds the function libraries of all shards as one value. */
 public interface LibraryStore {
-    /** Empty if there are none. Never blocks, and returns the same instance until it changes. */
+    /**
+     * Returns the encoded libraries, or no bytes if there are none. It never blocks, and returns the same instance
+     * until they change.
+     */
     Bytes get();
 
-    /** Atomic. It may block, and may call the function several times. */
+    /** Changes the libraries atomically. It may block, and may call the function several times. */
     void update(UnaryOperator<Bytes> change);
 
     static LibraryStore inMemory() {

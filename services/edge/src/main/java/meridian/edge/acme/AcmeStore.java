@@ -7,15 +7,15 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.cluster.SystemState;
 
-/** Where gateways keep the account and certificates that they share. Methods block, and throw if it is unavailable. */
+/** Stores the account and certificates that gateways share. Methods block, and throw if it is unavailable. */
 public sealed interface AcmeStore {
-    /** May lag behind other gateways' changes. */
+    /** Reads a value, which may lag behind other gateways' changes. */
     Optional<String> get(String name);
 
     /** Replaces a value atomically, and returns the new one. */
     String update(String name, Function<Optional<String>, String> change);
 
-    /** For a standalone gateway. */
+    /** Keeps the values of a standalone gateway in files. */
     record InFolder(Disk disk, Path folder) implements AcmeStore {
         @Override
         public Optional<String> get(String name) {
@@ -32,7 +32,7 @@ public sealed interface AcmeStore {
         }
     }
 
-    /** For the gateways of a cluster's nodes. Clients of the store do not see these keys. */
+    /** Keeps the values of a cluster's gateways in the system state. Clients of the store do not see these keys. */
     record InCluster(SystemState state) implements AcmeStore {
         @Override
         public Optional<String> get(String name) {

@@ -3,9 +3,9 @@ package meridian.edge.balance;
 /** Load balancer over a fixed set of endpoints; it is replaced when they change. */
 public interface Balancer {
     /**
-     * Called concurrently by all event loops; never blocks.
+     * Chooses the endpoint for a request. All event loops call it concurrently, and it never blocks.
      *
-     * @param hash of the request's configured hash key; only some balancers use it
+     * @param hash the hash of the request's configured key, which only some balancers use
      */
     Endpoint choose(int hash);
 }

@@ -35,7 +35,10 @@ public final class Fill {
     private final long requested;
     private final List<Waiter> waiters = new ArrayList<>(1);
 
-    /** Null once the response cannot be stored, so that a long one does not retain the history. */
+    /**
+     * The point from which purges apply to this response. It is null once the response cannot be stored, so that a long
+     * one does not retain the history.
+     */
     private PurgeHistory.@Nullable Position since;
 
     private @Nullable Result result;
@@ -49,9 +52,9 @@ public final class Fill {
     private long remaining = -1;
 
     /**
-     * What to request.
+     * Describes the request to the origin.
      *
-     * @param headers of the client's request, as the origin would get them; they must not change
+     * @param headers those of the client's request, as the origin would get them; they must not change
      * @param previous the stale response to validate; for a later slice, the response that it belongs to
      * @param keepsEncoding whether the client's Accept-Encoding is sent even if the gateway compresses
      * @param isPersistent whether the response may be stored on disk
@@ -362,7 +365,7 @@ public final class Fill {
         }
     }
 
-    /** No more content is available for now. */
+    /** Called when no more content is available for now. */
     public synchronized void flush() {
         if (result != null && !isOver && remaining != 0) {
             result.response.body().flush();
@@ -397,7 +400,7 @@ public final class Fill {
         body.flush();
     }
 
-    /** The response broke off, or was canceled. */
+    /** Called when the response broke off, or was canceled. */
     public synchronized void onFailure() {
         if (result == null) {
             onHead(
@@ -425,7 +428,7 @@ public final class Fill {
         return result == null || isOver || result.response.body().isWritable();
     }
 
-    /** Whether the rest of the origin's response is of no use. */
+    /** Returns whether the rest of the origin's response is of no use. */
     public synchronized boolean isAbandoned() {
         return result != null && (isOver || result.response.body().isAbandoned());
     }

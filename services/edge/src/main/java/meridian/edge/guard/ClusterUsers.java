@@ -6,7 +6,7 @@ import java.util.Optional;
 /** The users of the cluster in whose node a gateway runs. */
 @FunctionalInterface
 public interface ClusterUsers {
-    /** The user of a valid API token. Never blocks. */
+    /** Returns the user of a valid API token. Never blocks. */
     Optional<User> of(String token);
 
     record User(String name, List<String> roles) {}

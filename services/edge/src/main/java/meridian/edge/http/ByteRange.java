@@ -10,7 +10,7 @@ public sealed interface ByteRange {
 
     Pattern SINGLE = Pattern.compile("(?i:bytes)=\\s*(\\d*)-(\\d*)\\s*");
 
-    /** More digits than any file size has, and still a long. */
+    /** This is more digits than any file size has, and still fits a long. */
     int DIGITS_MAX = 18;
 
     /** The whole file. */

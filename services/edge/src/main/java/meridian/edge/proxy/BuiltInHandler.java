@@ -5,10 +5,10 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Requests that the gateway handles itself, before guards and routes. */
+/** Answers requests that the gateway handles itself, before guards and routes. */
 @FunctionalInterface
 public interface BuiltInHandler {
-    /** Null if the request is not its own. Called on an event loop. */
+    /** Returns the reply, or null if the request is not for this handler. It is called on an event loop. */
     @Nullable
     CompletionStage<Reply> handle(Request request);
 }

@@ -57,7 +57,7 @@ final class CacheHandler implements RequestHandler {
     private final Action action;
     private final CacheRequest lookup;
 
-    /** Without the query parameters that are not in the key. */
+    /** The request, without the query parameters that are not in the key. */
     private final Request request;
 
     private int waits;
@@ -114,7 +114,7 @@ final class CacheHandler implements RequestHandler {
         exchange.forward(action);
     }
 
-    /** The URLs that an unsafe request may have changed (RFC 9111, 4.4). */
+    /** Invalidates the URLs that an unsafe request may have changed (RFC 9111, 4.4). */
     private static void invalidateAfter(Exchange exchange, Action action, HttpHeaders response) {
         Target target = exchange.request().target();
         Stream<Target> named = Stream.of(HttpHeaderNames.LOCATION, HttpHeaderNames.CONTENT_LOCATION)
@@ -128,7 +128,7 @@ final class CacheHandler implements RequestHandler {
                 .forEach(each -> invalidate(exchange, action, CacheRequest.url(each)));
     }
 
-    /** Here, and at the parent, which would otherwise supply the old response again. */
+    /** Purges a URL here and at the parent, which would otherwise supply the old response again. */
     private static void invalidate(Exchange exchange, Action action, String url) {
         ConfigSnapshot snapshot = exchange.snapshot();
         snapshot.cache().orElseThrow().purge(Purge.ofUrl(url));
@@ -213,7 +213,10 @@ final class CacheHandler implements RequestHandler {
         }
     }
 
-    /** For any other request a fill gets more from the origin than the client wants. */
+    /**
+     * Returns whether this is a GET without a range or a validator. For any other request a fill gets more from the
+     * origin than the client wants.
+     */
     private boolean isPlainGet() {
         return request.method().equals(HttpMethod.GET)
                 && !request.headers().contains(HttpHeaderNames.RANGE)
@@ -292,7 +295,7 @@ final class CacheHandler implements RequestHandler {
         }
     }
 
-    /** Whether the response to another request is also the one to this request. */
+    /** Returns whether the response to another request is also the one to this request. */
     private boolean isShared(Fill.Result result) {
         CachedResponse response = result.response();
         return result.isShared()

@@ -94,7 +94,7 @@ public final class Tiers {
                 .toList();
     }
 
-    /** Those with a node that is alive: this node's own, then by round trip. */
+    /** Returns the regions that have a live node: this node's own, then the others by round trip. */
     public List<Region> regions() {
         return regions;
     }
@@ -109,7 +109,9 @@ public final class Tiers {
         return region == null ? null : choose(region, url.hashCode());
     }
 
-    /** For a request that is not cached. Null if the service has endpoints in this region. */
+    /**
+     * Returns the node to which an uncached request is forwarded, or null if the service has endpoints in this region.
+     */
     @Nullable
     NodeId parent(Service service) {
         Region region = nearestWith(service);
@@ -142,7 +144,10 @@ public final class Tiers {
         avoidedUntil.put(node, ticker.nanos() + AVOIDANCE.toNanos());
     }
 
-    /** Best effort. It arrives before this node's later requests for the URL. */
+    /**
+     * Asks the parent to purge a URL, on a best-effort basis. The message arrives before this node's later requests for
+     * the URL.
+     */
     void invalidate(Service service, String url) {
         NodeId parent = parent(service, url);
         if (parent != null) {

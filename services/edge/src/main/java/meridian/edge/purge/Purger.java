@@ -17,7 +17,7 @@ public interface Purger {
      */
     PurgeResult purge(Purge purge);
 
-    /** For a standalone gateway. */
+    /** Returns the purger of a standalone gateway. */
     static Purger local(Supplier<Optional<HttpCache>> current) {
         return purge -> {
             HttpCache cache = current.get().orElseThrow(() -> new Refusal("No route of this gateway has a cache."));

@@ -7,7 +7,8 @@ import meridian.edge.balance.EndpointInfo;
 /** Endpoint discovery: resolves a name and watches it for changes. */
 public interface EndpointResolver {
     /**
-     * Never blocks. A failed lookup changes nothing: the listener gets only definite results.
+     * Starts watching a name, without blocking. A failed lookup changes nothing: the listener gets only definite
+     * results.
      *
      * @param listener gets all endpoints, initially and on each change; never on an event loop and never concurrently
      */

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A completed request or connection, for any protocol. */
 public sealed interface Entry permits RequestEntry, RelayEntry {
-    /** How it ended. */
+    /** Describes how a request or connection ended. */
     enum Result {
         /** The client got a complete response, which may be an error. */
         COMPLETE,
@@ -14,23 +14,23 @@ public sealed interface Entry permits RequestEntry, RelayEntry {
         BROKEN
     }
 
-    /** The route's name, or empty if none matched. */
+    /** Returns the route's name, or empty if none matched. */
     String route();
 
-    /** The service, or empty for a local reply. */
+    /** Returns the service, or empty for a local reply. */
     String service();
 
-    /** The last endpoint tried, if any. */
+    /** Returns the last endpoint tried, if any. */
     @Nullable
     Endpoint endpoint();
 
-    /** An HTTP status, or 0 if the client got no response. */
+    /** Returns an HTTP status, or 0 if the client got no response. */
     int status();
 
-    /** From the client, without HTTP headers and framing. */
+    /** Returns the bytes received from the client, without HTTP headers and framing. */
     long bytesIn();
 
-    /** To the client, without HTTP headers and framing. */
+    /** Returns the bytes sent to the client, without HTTP headers and framing. */
     long bytesOut();
 
     long endedNanos();

@@ -75,7 +75,10 @@ public final class Blobs {
         return placement(members.get(), home, 1);
     }
 
-    /** The nodes that a blob of a home region would be written to now. None while a member is down, so that nothing moves. */
+    /**
+     * Returns a function for the nodes that a blob of a home region would be written to now. It finds none while a
+     * member is down, so that nothing moves.
+     */
     public BiFunction<BlobId, String, List<NodeId>> targets() {
         List<ClusterMember> all = members.get();
         boolean stable = all.stream().allMatch(member -> member.isAlive() || member.draining());
@@ -86,7 +89,7 @@ public final class Blobs {
                 : List.of();
     }
 
-    /** Whether the node confirms that it has every chunk. */
+    /** Returns whether the node confirms that it has every chunk. */
     public boolean isOn(NodeId node, Blob blob) {
         try {
             blob.chunks()
@@ -188,7 +191,7 @@ public final class Blobs {
         return CompletableFuture.failedFuture(Volumes.failure(node + " does not keep up"));
     }
 
-    /** The nodes that have missed a chunk from this one. The caller removes those that it has notified. */
+    /** Returns the nodes that have missed a chunk from this one. The caller removes those that it has notified. */
     public Set<NodeId> lagging() {
         return lagging;
     }

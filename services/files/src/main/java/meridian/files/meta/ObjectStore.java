@@ -40,7 +40,7 @@ public record ObjectStore(
         void check(Optional<ObjectVersion> there);
     }
 
-    /** How a version was created, named as in S3 events. Only a copy shares its body. */
+    /** Describes how a version was created, named as in S3 events. Only a copy shares its body. */
     enum Origin {
         Put,
         Copy,
@@ -53,7 +53,7 @@ public record ObjectStore(
     /** An open object, readable even if it is deleted now. */
     public record Opened(ObjectVersion version, Manifest manifest, Span span, Map<Integer, BodyPart> parts) {}
 
-    /** The same objects, for a request with another key. */
+    /** Returns the same objects, for a request with another key. */
     public ObjectStore with(BodyEncryption other) {
         return new ObjectStore(meta, blobs, epochs, ports, other);
     }
@@ -218,7 +218,7 @@ public record ObjectStore(
         });
     }
 
-    /** May return a delete marker. */
+    /** Looks up a version of an object, which may be a delete marker. */
     public Optional<ObjectVersion> find(ObjectName name, String id) {
         return VersionStack.find(meta, name, id).map(ObjectVersion::of);
     }
@@ -252,7 +252,7 @@ public record ObjectStore(
         throw S3Error.SlowDown.because("Too many concurrent changes to this object.");
     }
 
-    /** Empty if the version has been deleted. */
+    /** Opens a version for reading. The result is empty if the version has been deleted. */
     Optional<Opened> open(ObjectVersion version, BiFunction<ObjectVersion, Manifest, Span> wanted) {
         return meta.get(Tables.body(version.body()))
                 .map(Manifest::of)

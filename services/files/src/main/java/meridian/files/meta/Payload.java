@@ -7,7 +7,7 @@ import java.io.InputStream;
 public interface Payload {
     InputStream bytes();
 
-    /** Exact, except for form uploads. */
+    /** Returns an upper bound of the size, which is exact, except for form uploads. */
     long sizeMax();
 
     /** Called after the last read. Throws unless the data matches the client's signature and checksums. */

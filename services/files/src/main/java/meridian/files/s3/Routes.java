@@ -36,15 +36,17 @@ final class Routes {
         ANY_ROLE,
         /** Some permission on files; the operation decides for each object. */
         ANY_GRANT,
-        /** As {@link #ANY_ROLE}, without a bucket yet; the operation decides the rest. */
+        /**
+         * Requires what {@link #ANY_ROLE} does, for a bucket that does not exist yet. The operation decides the rest.
+         */
         CREATE,
         LIST,
         READ_BUCKET,
         READ,
         WRITE,
-        /** As above, or the permission to create objects. */
+        /** Requires what {@link #WRITE} does, or the permission to create objects. */
         MULTIPART,
-        /** As above, within the quota. */
+        /** Requires what {@link #MULTIPART} does, and that the quota is not exceeded. */
         UPLOAD,
         ADMIN,
         ROOT

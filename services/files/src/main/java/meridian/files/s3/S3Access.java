@@ -47,7 +47,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
 
     /** The cluster's users. */
     public interface Users {
-        /** This node's possibly stale view. */
+        /** Returns this node's possibly stale view. */
         Access known();
 
         /** Waits briefly until this node has applied all changes. */

@@ -42,7 +42,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
 
     /** The handler's dependencies on the node. */
     public interface Cluster {
-        /** Whether the service has ever been used. */
+        /** Returns whether the service has ever been used. */
         boolean isUsed();
 
         /** Returns when the metadata is reachable. The first call creates its space. */
@@ -114,7 +114,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
                 : routes.find(request);
     }
 
-    /** MinIO's probes. Only that of the cluster needs a leader. */
+    /** Answers MinIO's health probes. Only that of the cluster needs a leader. */
     private void health(S3Request request) throws IOException {
         if (request.path.endsWith("/cluster")) {
             access.users().known();

@@ -19,12 +19,12 @@ public interface BrokerContext {
         return Objects.requireNonNull(CURRENT.get(), "set before the broker starts");
     }
 
-    /** The node sends it after each change. */
+    /** Returns the users and roles, which the node sends after each change. */
     Access access();
 
     long unixMillis();
 
-    /** The caller of a connection without a login or a certificate. */
+    /** Returns the caller of a connection without a login or a certificate. */
     Caller anonymous(InetAddress client);
 
     default Authorizer authorizer(Caller caller) {
@@ -34,11 +34,11 @@ public interface BrokerContext {
     /** @param secret a password or a token */
     Optional<Caller> login(String name, String secret, String host);
 
-    /** Does not block. */
+    /** Records an entry in the node's audit log, without blocking. */
     void audit(AuditEntry entry);
 
     Optional<String> diskRefusal();
 
-    /** Whether topics are still being restored, so that clients must not connect. */
+    /** Returns whether topics are still being restored, so that clients must not connect. */
     boolean isRestoring();
 }

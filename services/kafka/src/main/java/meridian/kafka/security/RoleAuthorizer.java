@@ -210,7 +210,10 @@ public final class RoleAuthorizer implements Authorizer {
                 .flatMap(permission -> bindings(grant.user(), permission));
     }
 
-    /** As Kafka ACLs; empty for permissions that they cannot express, such as name ranges. */
+    /**
+     * Converts a permission to Kafka ACLs. There are none for permissions that ACLs cannot express, such as name
+     * ranges.
+     */
     private static Stream<AclBinding> bindings(String user, Permission permission) {
         ResourceType type =
                 switch (permission.kind()) {

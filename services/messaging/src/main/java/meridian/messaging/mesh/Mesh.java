@@ -36,7 +36,7 @@ public final class Mesh implements Router.Peers {
     private final long epoch;
     private final Map<NodeId, Peer> peers = new LinkedHashMap<>();
 
-    /** By region. One stays for as long as it is connected, which keeps the messages in order. */
+    /** The relay node of each region. One stays for as long as it is connected, which keeps the messages in order. */
     private final Map<String, Peer> relays = new HashMap<>();
 
     private long version;
@@ -137,12 +137,12 @@ public final class Mesh implements Router.Peers {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Whether its queues take so much memory that this node must accept less from its clients. */
+    /** Returns whether its queues take so much memory that this node must accept less from its clients. */
     public boolean isBackedUp() {
         return queuedBytes() > broker.config().linkBytes() / 3;
     }
 
-    /** As NATS closes a slow route, it ends the session with the longest queue. */
+    /** Ends the session with the longest queue if the queues exceed their budget, as NATS closes a slow route. */
     private void enforceBudget() {
         if (queuedBytes() > broker.config().linkBytes()) {
             Collections.max(peers.values(), Comparator.comparingLong(Peer::queuedBytes))
@@ -193,7 +193,7 @@ public final class Mesh implements Router.Peers {
         }
     }
 
-    /** Where clients can reconnect: the other nodes of this region, or if there are none, all others. */
+    /** Returns where clients can reconnect: the other nodes of this region, or if there are none, all others. */
     public List<Address> clientAddresses() {
         List<Address> near = peers.values().stream()
                 .filter(each -> each.region().equals(self.region()))
@@ -206,12 +206,12 @@ public final class Mesh implements Router.Peers {
                 : near;
     }
 
-    /** Whether the first interests of a node are still expected. */
+    /** Returns whether the first interests of a node are still expected. */
     public boolean isSyncing() {
         return peers.values().stream().anyMatch(Peer::isSyncing);
     }
 
-    /** The nodes whose subscribers may miss this node's messages. */
+    /** Returns the nodes whose subscribers may miss this node's messages. */
     public List<String> missing() {
         return peers.values().stream()
                 .filter(each -> each.isMissing() || each.interests.isIncomplete())

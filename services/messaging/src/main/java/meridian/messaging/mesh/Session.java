@@ -27,7 +27,9 @@ final class Session implements FlowControl.Sink {
     private static final int WINDOW_BYTES = 1 << 20;
     private static final int WINDOW_BATCHES = 256;
 
-    /** Less than the timeout, because a relay delays its acknowledgement meanwhile. */
+    /**
+     * The longest pause of a publisher is less than the timeout, because a relay delays its acknowledgement meanwhile.
+     */
     private static final int STALL_MILLIS = 2_000;
 
     private final Broker broker;

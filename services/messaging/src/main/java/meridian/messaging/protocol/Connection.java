@@ -28,13 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** One client. */
+/** Serves one client of the NATS protocol. */
 final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements Parser.Handler {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
     private static final int SID_LENGTH_MAX = 64;
     private static final int PINGS_MAX = 2;
 
-    /** A few milliseconds; see {@link Router#work}. */
+    /** This much work takes a few milliseconds; see {@link Router#work}. */
     private static final int WORK_PER_TURN = 50_000;
 
     private static final Bytes NO_JETSTREAM =
@@ -189,7 +189,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
         return state != State.CLOSED;
     }
 
-    /** A second one changes only the options. */
+    /** A second {@code CONNECT} changes only the options. */
     @Override
     public void connect(ConnectOptions given) {
         options = given.withoutLogin();
@@ -381,7 +381,9 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
         }
     }
 
-    /** As NATS, it sends no error: that would follow data which the client does not read. */
+    /**
+     * Disconnects a slow consumer. Like NATS, it sends no error: that would follow data which the client does not read.
+     */
     void evict() {
         LOG.warn(
                 "Disconnected the slow consumer {} with {} pending",

@@ -190,7 +190,7 @@ final class Output implements FlowControl.Sink {
         stuckChecks = 0;
     }
 
-    /** Whether the socket has not taken all that was flushed. */
+    /** Returns whether the socket has not taken all that was flushed. */
     boolean isBehind() {
         return writing > 0 || queued > 0;
     }
@@ -199,7 +199,7 @@ final class Output implements FlowControl.Sink {
         return queued + writing + length;
     }
 
-    /** The number of calls since the current write began. */
+    /** Returns the number of calls since the current write began. */
     int checkProgress() {
         return writing == 0 ? 0 : stuckChecks++;
     }

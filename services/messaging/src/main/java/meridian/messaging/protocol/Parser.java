@@ -27,7 +27,7 @@ final class Parser {
         CONNECT
     }
 
-    /** Its methods may throw {@link ProtocolError}. */
+    /** Receives the parsed operations. Its methods may throw {@link ProtocolError}. */
     interface Handler {
         /** Called for each control line, and again if its payload was incomplete. Parsing stops if it returns false. */
         boolean accepts(Operation operation);
@@ -185,7 +185,7 @@ final class Parser {
         return Arrays.copyOfRange(input, starts[index], ends[index]);
     }
 
-    /** -1 if it is not one. */
+    /** Parses an argument as a number, and returns -1 if it is not one. */
     private long number(int index) {
         long value = 0;
         for (int at = starts[index]; at < ends[index]; at++) {

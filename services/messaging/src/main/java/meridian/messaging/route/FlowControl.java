@@ -18,7 +18,7 @@ public final class FlowControl {
     public interface Sink {
         void flush();
 
-        /** For how long it may pause a publisher, in milliseconds; 0 unless it is congested. */
+        /** Returns for how long it may pause a publisher, in milliseconds; 0 unless it is congested. */
         int stallMillis();
     }
 
@@ -67,7 +67,7 @@ public final class FlowControl {
         });
     }
 
-    /** As {@link #submit}, with a result. */
+    /** Runs a batch like {@link #submit}, and returns its result. */
     public <T> CompletableFuture<T> call(Supplier<T> batch) {
         return CompletableFuture.completedFuture(true)
                 .thenComposeAsync(

@@ -24,7 +24,7 @@ public final class Router {
     private final SubjectTree<Subscription> tree = new SubjectTree<>();
     private final Map<Interest, Integer> interests = new HashMap<>();
 
-    /** By inbox: the subscriptions of each user. */
+    /** Counts the subscriptions to each inbox, by user. */
     private final Map<String, Map<String, Integer>> inboxes = new HashMap<>();
 
     private Optional<Peers> peers = Optional.empty();
@@ -62,17 +62,17 @@ public final class Router {
         return bytes + interest.bytes() <= (forClient ? clientBytesMax() : bytesMax);
     }
 
-    /** Whether its owner already takes as much memory as is left for all others. */
+    /** Returns whether its owner already takes as much memory as is left for all others. */
     public boolean exceedsShare(Interest interest) {
         return bytesByOwner.getOrDefault(interest.owner(), 0L) >= clientBytesMax() - bytes;
     }
 
-    /** A counter that grows roughly with the processor time. */
+    /** Returns a counter that grows roughly with the processor time. */
     public long work() {
         return work;
     }
 
-    /** After a queue member was removed: passes on what other nodes have still sent to it, until the result completes. */
+    /** Passes on what other nodes still send to a removed queue member, until the result completes. */
     public CompletableFuture<?> drain(Interest interest, Consumer<Message> receiver) {
         Leaving leaving = new Leaving(interest, receiver);
         add(leaving);
@@ -140,7 +140,7 @@ public final class Router {
         lastMatch = null;
     }
 
-    /** Of this node. */
+    /** Returns the interests of this node's subscriptions, with their counts. */
     public Map<Interest, Integer> interests() {
         return Collections.unmodifiableMap(interests);
     }
@@ -170,7 +170,7 @@ public final class Router {
         return match;
     }
 
-    /** A subscription of this connection without a queue group. */
+    /** Returns a subscription of this connection without a queue group. */
     public Optional<Subscription.Local> find(Subject subject, Object connection) {
         return match(subject, null).plain.stream()
                 .filter(each -> each.belongsTo(connection))
@@ -189,7 +189,7 @@ public final class Router {
         return !match.isEmpty();
     }
 
-    /** For a bridge's own messages, which must not form a loop. */
+    /** Publishes a bridge's own message without recording it, so that it cannot form a loop. */
     public void publishUnrecorded(Message message) {
         route(message, match(message.subject(), null));
     }

@@ -6,7 +6,7 @@ import meridian.base.NodeId;
 public sealed interface Subscription {
     Interest interest();
 
-    /** Of a client or a bridge on this node. */
+    /** A subscription of a client or a bridge on this node. */
     non-sealed interface Local extends Subscription {
         /** It may be called once more after the subscription was removed. */
         void deliver(Message message);
@@ -20,11 +20,13 @@ public sealed interface Subscription {
         }
     }
 
-    /** Whose messages a subscription takes. Other nodes know only those that take all. */
+    /** Selects whose messages a subscription takes. Other nodes know only those that take all. */
     enum Source {
         ALL,
         THIS_NODE,
-        /** For a queue member that is leaving, while messages may still be under way to it. */
+        /**
+         * Only the messages of other nodes reach a queue member that is leaving, since they may already be under way.
+         */
         OTHER_NODES
     }
 
@@ -36,7 +38,7 @@ public sealed interface Subscription {
 
         NodeId id();
 
-        /** 0 within this region; the same for all healthy nodes of another one. */
+        /** Returns 0 within this region, and the same number for all healthy nodes of another one. */
         int distance();
     }
 }

@@ -20,7 +20,7 @@ public record Report(
         List<String> caughtUp,
         List<String> slots) {
     public enum Role {
-        /** None of the others. */
+        /** The replica has none of the other roles yet. */
         STARTING,
         /** Disconnected from all primaries, so its position is final. */
         FENCED,

@@ -47,7 +47,7 @@ public record Topology(
         return !target.equals(recorded);
     }
 
-    /** Whether one of these has each acknowledged commit, and no primary can commit without them. */
+    /** Returns whether one of these has each acknowledged commit, and no primary can commit without them. */
     boolean isDecidedBy(Collection<Replica> replicas) {
         return lastPrimary == null
                 ? !replicas.isEmpty()

@@ -73,17 +73,20 @@ public final class Backends {
         });
     }
 
-    /** A group that also closes the channels that are added after it was closed. */
+    /** Returns a group that also closes the channels that are added after it was closed. */
     public static ChannelGroup newGroup() {
         return new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
     }
 
-    /** To be called periodically, and when a link is lost. */
+    /** Closes tunnels whose other end is gone. Call it periodically, and when a link is lost. */
     public void probe() {
         tunnels.probe();
     }
 
-    /** Blocks. Returns the handler that relays what the client sends, for the caller to add. */
+    /**
+     * Connects a client to a server, and blocks meanwhile. Returns the handler that relays what the client sends, for
+     * the caller to add.
+     */
     ChannelHandler connect(Channel client, String host, Request request) {
         String self = node.links().self().name();
         if (host.equals(self)) {

@@ -117,7 +117,7 @@ public final class Frontend implements AutoCloseable {
         return port;
     }
 
-    /** Blocks. */
+    /** Authenticates and authorizes a client, and connects it to a server. It blocks. */
     Handshake.Relay connect(Handshake.Hello hello, Optional<String> password) {
         Caller caller = logins.authenticate(hello, password);
         String name = databaseName(hello, caller);
@@ -179,7 +179,7 @@ public final class Frontend implements AutoCloseable {
         return names.isEmpty() ? MAINTENANCE_DATABASE : names.getFirst();
     }
 
-    /** For reads the nearest standby first, and the primary last. */
+    /** Returns the servers to try. For reads the nearest standby comes first, and the primary last. */
     private Stream<Route> routes(String name, Backends.Purpose purpose, Login login) {
         Database database = catalog.find(name)
                 .orElseThrow(() -> SqlState.UNKNOWN_DATABASE.because("database \"" + name + "\" does not exist"));
@@ -205,7 +205,10 @@ public final class Frontend implements AutoCloseable {
         }));
     }
 
-    /** Blocks. As in PostgreSQL, the client gets no response. */
+    /**
+     * Passes a cancellation request to the session's server, and blocks meanwhile. As in PostgreSQL, the client gets no
+     * response.
+     */
     Handshake.Relay cancel(Channel client, byte[] key) {
         String text = HexFormat.of().formatHex(key);
         Route route = Optional.ofNullable(cancelKeys.get(text))

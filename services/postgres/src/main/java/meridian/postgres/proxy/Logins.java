@@ -41,7 +41,7 @@ record Logins(NodeContext node, PortConfig port) {
         return hello.user().equals(Login.ROOT.role());
     }
 
-    /** Blocks. */
+    /** Checks a client's credentials, and returns its identity. It blocks. */
     Caller authenticate(Handshake.Hello hello, Optional<String> password) {
         SqlState.INVALID_AUTHORIZATION.unless(!hello.user().isEmpty(), "no user name specified in startup packet");
         Caller caller = password.flatMap(secret -> node.access()
@@ -72,7 +72,7 @@ record Logins(NodeContext node, PortConfig port) {
         return caller;
     }
 
-    /** By the users and roles that this node has applied. */
+    /** Returns a caller's login for a database, by the users and roles that this node has applied. */
     Login current(Handshake.Hello hello, Caller caller, String database) {
         Authorizer user = node.access().authorizer(caller);
         if (user.isOpen()) {

@@ -30,7 +30,7 @@ final class Tunnels {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int HEADER_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
-    /** In place of credit. */
+    /** A frame has this value in place of its credit to end the stream. */
     private static final int END = -1;
 
     /** Added to a frame's size, so that a window also limits the calls in flight. */
@@ -169,7 +169,7 @@ final class Tunnels {
         }
     }
 
-    /** Also if its peer does not read. */
+    /** Closes a channel after its pending writes, or after a timeout if its peer does not read. */
     static void closeAfterWrites(Channel channel) {
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
         channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);

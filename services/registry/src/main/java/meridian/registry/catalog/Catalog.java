@@ -10,7 +10,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import org.pcollections.TreePMap;
 
-/** All rows of all datacenters. Immutable: a change returns a copy that shares most of its memory. */
+/** Holds all rows of all datacenters. Immutable: a change returns a copy that shares most of its memory. */
 public final class Catalog {
     public static final Catalog EMPTY = new Catalog(TreePMap.empty(), TreePMap.empty(), 0);
 
@@ -46,7 +46,7 @@ public final class Catalog {
                         weight - old.weight());
     }
 
-    /** An estimate of its memory in bytes. */
+    /** Returns an estimate of its memory in bytes. */
     public long weight() {
         return weight;
     }
@@ -55,7 +55,7 @@ public final class Catalog {
         return Optional.ofNullable(rows.get(key)).flatMap(stored -> stored.as(type));
     }
 
-    /** The rows of this type whose primary or secondary key has the prefix, in its order. */
+    /** Returns the rows of this type whose primary or secondary key has the prefix, in its order. */
     public <R extends Row> Stream<Stored<R>> scan(Class<R> type, Bytes prefix) {
         return below(prefix).values().stream()
                 .mapMulti((stored, next) -> stored.as(type).ifPresent(next));
@@ -79,7 +79,7 @@ public final class Catalog {
         return Map.of();
     }
 
-    /** Those with instances or keys. After a restore, some may have no member. */
+    /** Returns the datacenters that have instances or keys. After a restore, some may have no member. */
     public Set<String> datacenters() {
         Set<String> names = new TreeSet<>();
         for (Keyspace table : List.of(Keyspace.INSTANCE, Keyspace.KV)) {
@@ -92,7 +92,7 @@ public final class Catalog {
         return names;
     }
 
-    /** Whether a primary key lies between these two. */
+    /** Returns whether a primary key lies between these two. */
     public boolean hasRowBetween(Bytes from, Bytes to) {
         Bytes next = rows.higherKey(from);
         return next != null && next.compareTo(to) < 0;
@@ -119,7 +119,7 @@ public final class Catalog {
         return scan(Check.class, instance.key(Keyspace.BY_INSTANCE));
     }
 
-    /** @param prefix of instances */
+    /** Returns the entries of the instances whose key has this prefix. */
     public Stream<ServiceEntry> entries(Bytes prefix) {
         return scan(Instance.class, prefix).map(this::entry);
     }
@@ -144,7 +144,7 @@ public final class Catalog {
                 Health.worst(checks.stream().map(check -> check.row().status())));
     }
 
-    /** Why the session cannot exist. */
+    /** Returns why the session cannot exist. */
     public Optional<String> invalidation(Session session) {
         return node(session.node()).isEmpty()
                 ? Optional.of("Missing node registration")

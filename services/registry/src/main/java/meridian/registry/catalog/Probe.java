@@ -8,12 +8,12 @@ import meridian.base.Address;
 /** The types of checks. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface Probe {
-    /** Its name in Consul's API. */
+    /** Returns its name in Consul's API. */
     default String type() {
         return Keyspace.fold(getClass().getSimpleName());
     }
 
-    /** One for which a node connects to an address. */
+    /** A check for which a node connects to an address. */
     sealed interface Connecting extends Probe {
         Address target();
     }
@@ -45,6 +45,6 @@ public sealed interface Probe {
     /** @param of an instance; with an empty ID, its node */
     record Alias(Ref of) implements Probe {}
 
-    /** Its status is the one that it was registered with. */
+    /** A check that keeps the status with which it was registered. */
     record Manual(String type) implements Probe {}
 }

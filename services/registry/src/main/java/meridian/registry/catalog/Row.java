@@ -10,7 +10,7 @@ public sealed interface Row
         permits CatalogNode, Instance, Check, KvEntry, KvEntry.Value, KvEntry.LockDelay, Session, PreparedQuery {
     Bytes primaryKey();
 
-    /** Its entries in the secondary indexes. The catalog appends the primary key to each. */
+    /** Returns its entries in the secondary indexes. The catalog appends the primary key to each. */
     default List<Bytes> secondaryKeys() {
         return List.of();
     }

@@ -11,7 +11,7 @@ import meridian.registry.catalog.Check;
 import meridian.registry.catalog.Ref;
 import meridian.registry.write.Command;
 
-/** All that {@link CheckRunner} needs of its node, so that a simulation can replace it. No method blocks. */
+/** Provides all that {@link CheckRunner} needs of its node, so that a simulation can replace it. No method blocks. */
 public interface CheckEnvironment {
     NodeId self();
 
@@ -19,12 +19,12 @@ public interface CheckEnvironment {
 
     Catalog catalog();
 
-    /** Those that are not dead, with this node. */
+    /** Returns the members that are not dead, including this node. */
     List<ClusterMember> members();
 
     boolean isLeader();
 
-    /** All tasks run on one thread. */
+    /** Runs a task after a delay. All tasks run on one thread. */
     void schedule(Duration delay, Runnable task);
 
     /** Probes from this node, and completes within the check's timeout. */

@@ -53,12 +53,12 @@ public final class CheckRunner {
         this.heartbeats = new Heartbeats(node.ticker());
     }
 
-    /** These checks were written or deleted. Any thread. */
+    /** Reports that these checks were written or deleted. Any thread may call it. */
     public void changed(Collection<Ref> checks) {
         node.schedule(Duration.ZERO, () -> checks.forEach(ref -> update(ref, false)));
     }
 
-    /** Any check may have changed. Any thread. */
+    /** Reports that any check may have changed. Any thread may call it. */
     public void reload() {
         node.schedule(
                 Duration.ZERO,
@@ -70,7 +70,7 @@ public final class CheckRunner {
                         .forEach(ref -> update(ref, true)));
     }
 
-    /** Any thread. */
+    /** Records a heartbeat of a TTL check. Any thread may call it. */
     public void heartbeat(Ref check) {
         node.schedule(Duration.ZERO, () -> {
             if (tasks.containsKey(check)) {
@@ -79,7 +79,7 @@ public final class CheckRunner {
         });
     }
 
-    /** Probes from this node. Any thread. */
+    /** Probes from this node. Any thread may call it. */
     public CompletableFuture<Observation> observe(Check check) {
         long start = node.ticker().nanos();
         return node.probe(check)
@@ -94,7 +94,7 @@ public final class CheckRunner {
                         : result);
     }
 
-    /** Answers the query, or relays it for a node that has no link to the observer. Any thread. */
+    /** Answers the query, or relays it for a node that has no link to the observer. Any thread may call it. */
     public CompletableFuture<Long> remainingTtl(TtlQuery query) {
         return query.observer().equals(node.self())
                 ? CompletableFuture.completedFuture(heartbeats.remainingMillis(query.check(), query.ttlMillis()))
@@ -135,7 +135,7 @@ public final class CheckRunner {
         }
     }
 
-    /** The node that it was registered at, then the others of its region, then the rest. */
+    /** Returns the node that it was registered at, then the others of its region, then the rest. */
     private List<ClusterMember> preference(Ref check) {
         return members.stream()
                 .sorted(Comparator.comparing((ClusterMember member) ->
@@ -303,7 +303,7 @@ public final class CheckRunner {
                     .orElseGet(() -> CompletableFuture.completedFuture(false));
         }
 
-        /** Empty until enough consecutive results agree. */
+        /** Returns the check's status after a probe. The result is empty until enough consecutive results agree. */
         private Optional<Health> status(Observation result) {
             if (result.certainty() == Observation.Certainty.UNKNOWN) {
                 return Optional.empty();

@@ -29,7 +29,7 @@ final class Reads {
     /** A sixteenth of the wait is added at random, as in Consul, so that clients do not return together. */
     private static final int JITTER_DIVISOR = 16;
 
-    /** Also the age of the round trips that a response is sorted by. */
+    /** Responses are cached this long, which also limits the age of the round trips that they are sorted by. */
     private static final Duration CACHE_TTL = Duration.ofSeconds(5);
 
     private static final int ENTRY_OVERHEAD_BYTES = 512;

@@ -67,7 +67,7 @@ public final class Replica implements AutoCloseable {
         return loaded;
     }
 
-    /** Whether the registry has ever been written to. */
+    /** Returns whether the registry has ever been written to. */
     public boolean isInUse() {
         return snapshot.index() > Snapshot.EMPTY.index();
     }

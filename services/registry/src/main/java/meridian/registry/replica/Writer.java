@@ -43,7 +43,7 @@ public final class Writer {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MILLIS = 100;
 
-    /** Long enough for an election. */
+    /** These attempts last long enough for an election. */
     private static final int ATTEMPTS_MAX = 70;
 
     private static final int WAITING_MAX = 8192;

@@ -19,7 +19,7 @@ import meridian.registry.catalog.Stored;
 
 /** Changes of nodes, instances and checks. */
 public sealed interface CatalogCommand extends Command {
-    /** Of one instance, or of one node itself. */
+    /** The maximum number of checks of one instance, or of one node itself. */
     int CHECKS_MAX = 32;
 
     /** Members maintain their own rows, so clients never update those. */

@@ -13,7 +13,7 @@ public sealed interface Command
     /** @throws RegistryException to fail the whole write */
     void apply(Edit edit);
 
-    /** Only if this row has not changed. */
+    /** Returns a command that applies this one only if the row has not changed. */
     default Command ifUnchanged(Stored<?> row) {
         return new IfIndex(row.row().primaryKey().toUtf8(), row.modifyIndex(), this);
     }

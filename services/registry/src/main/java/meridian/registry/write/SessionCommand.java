@@ -67,7 +67,7 @@ public sealed interface SessionCommand extends Command {
         }
     }
 
-    /** Only the leader sends it. */
+    /** Ends the lock delay of a key. Only the leader sends it. */
     record EndLockDelay(KvEntry.LockDelay delay) implements SessionCommand {
         @Override
         public void apply(Edit edit) {

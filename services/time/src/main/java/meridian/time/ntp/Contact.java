@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import meridian.base.Address;
 
-/** How to reach and authenticate a server. */
+/** Describes how to reach and authenticate a server. */
 public interface Contact {
-    /** The parameters of the next request, or why none can be sent now. */
+    /** Returns the parameters of the next request, or why none can be sent now. */
     Call next() throws IOException;
 
     /**

@@ -17,13 +17,13 @@ public interface PacketAuthenticator {
         }
     };
 
-    /** The packet to send: the header, followed by its authentication data. */
+    /** Returns the packet to send: the header, followed by its authentication data. */
     byte[] prove(byte[] header);
 
-    /** Why this packet, which has a complete header, is not authentic; empty if it is. */
+    /** Returns why this packet, which has a complete header, is not authentic; empty if it is. */
     Optional<String> defect(byte[] packet);
 
-    /** With a symmetric key. */
+    /** Authenticates packets with a symmetric key. */
     record ByKey(SharedKey key) implements PacketAuthenticator {
         @Override
         public byte[] prove(byte[] header) {

@@ -5,15 +5,15 @@ import meridian.time.Exchange;
 
 /** The result of a request. */
 public sealed interface Reply {
-    /** A short reason why it is unusable; empty if it is usable. */
+    /** Returns a short reason why it is unusable; empty if it is usable. */
     String errorMessage();
 
-    /** Whether it came from the server, usable or not. */
+    /** Returns whether it came from the server, usable or not. */
     default boolean isOfServer() {
         return true;
     }
 
-    /** Whether polling stops. Earlier samples must then expire. */
+    /** Returns whether polling stops. Earlier samples must then expire. */
     default boolean isLast() {
         return false;
     }
@@ -76,7 +76,7 @@ public sealed interface Reply {
         }
     }
 
-    /** Not a response to our request; the real one may still arrive. */
+    /** The packet is not a response to our request; the real one may still arrive. */
     record Foreign(String reason) implements Reply {
         @Override
         public String errorMessage() {

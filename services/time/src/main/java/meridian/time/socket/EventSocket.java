@@ -16,7 +16,7 @@ public interface EventSocket extends Closeable {
     /** Waits for a packet, without taking it. */
     void await(Duration timeout) throws IOException;
 
-    /** The next packet, valid until the next call, and its receive time or a slightly later one. */
+    /** Returns the next packet, valid until the next call, and its receive time or a slightly later one. */
     Optional<Arrival> receive() throws IOException;
 
     record Arrival(ByteBuffer packet, InetAddress from, Stamp stamp) {}

@@ -13,7 +13,7 @@ public interface ResponseSocket extends Closeable {
     @Nullable
     InetAddress receive(ByteBuffer packet) throws IOException;
 
-    /** The last request's receive time on the monotonic clock, or a slightly later one. */
+    /** Returns the last request's receive time on the monotonic clock, or a slightly later one. */
     long came();
 
     /** Responds to the last request. */

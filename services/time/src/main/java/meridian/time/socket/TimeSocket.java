@@ -17,7 +17,7 @@ public interface TimeSocket extends Closeable {
 
     void send(byte[] packet) throws IOException;
 
-    /** The next packet, valid until the next call; empty on timeout. */
+    /** Returns the next packet, valid until the next call; empty on timeout. */
     Optional<Arrival> receive(Duration timeout) throws IOException;
 
     /** @param stamps when the request left and this packet arrived */

@@ -31,12 +31,17 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's connection as ZooKeeper sees it, and the queue of its responses. Any thread may call it. */
 final class Connection extends ExternalServerCnxn {
-    /** Of a request that stands in for a refused one, so that the refusal keeps its place among the responses. */
+    /**
+     * The id of a request that stands in for a refused one, so that the refusal keeps its place among the responses.
+     */
     static final int REFUSED_XID = Integer.MIN_VALUE;
 
     private static final int EVENT_XID = -1;
 
-    /** After the length, the protocol version, the timeout, the session id and the password's length. */
+    /**
+     * In a connect response, the password comes after the length, the protocol version, the timeout, the session id and
+     * the password's length.
+     */
     private static final int PASSWORD_OFFSET = 24;
 
     private static final long QUEUED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 4;

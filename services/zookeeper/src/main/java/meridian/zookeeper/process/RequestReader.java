@@ -45,7 +45,7 @@ final class RequestReader extends ByteToMessageDecoder {
     private static final int PENDING_MAX = 1000;
     private static final int PENDING_BYTES_MAX = 4 << 20;
 
-    /** They need no login, and name no path and no client. */
+    /** These four-letter commands need no login, and name no path and no client. */
     private static final Set<String> COMMANDS = Set.of("ruok", "isro", "srvr", "conf", "mntr");
 
     private final Clients clients;

@@ -17,7 +17,7 @@ public final class ExternalQuorumPeer extends QuorumPeer {
     private final Connections connections;
 
     public interface Connections extends QuorumAuthServer, QuorumAuthLearner {
-        /** For the next connection. */
+        /** Returns the TLS context for the next connection. */
         SSLContext sslContext();
 
         /** Executes a write to the leader, now or later. */
