@@ -6,9 +6,12 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
-/** Where a source reads. */
+/** Describes where a source reads. */
 public sealed interface Input {
-    /** Shown to users. It also identifies the source's position in checkpoints, so its form must not change. */
+    /**
+     * Returns the description that users see. It also identifies the source's position in checkpoints, so its form must
+     * not change.
+     */
     String describe();
 
     default String guarantee() {
@@ -18,7 +21,7 @@ public sealed interface Input {
     /** The worker copies it into a staging topic, which Flink reads. */
     sealed interface Staged extends Input {}
 
-    /** Outside the cluster. */
+    /** An input from a system outside the cluster. */
     sealed interface External extends Staged {
         String connection();
     }

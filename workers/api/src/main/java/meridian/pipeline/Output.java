@@ -6,9 +6,12 @@ import java.util.Optional;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** Where a sink writes. */
+/** Describes where a sink writes. */
 public sealed interface Output {
-    /** Shown to users. It also identifies the sink's state in checkpoints, so its form must not change. */
+    /**
+     * Returns the description that users see. It also identifies the sink's state in checkpoints, so its form must not
+     * change.
+     */
     String describe();
 
     default String guarantee() {

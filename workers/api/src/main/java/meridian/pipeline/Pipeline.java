@@ -67,7 +67,7 @@ public record Pipeline(
                 fields.named("sinks", Sink::read, "The outputs."));
     }
 
-    /** The models that its SQL names. */
+    /** Returns the models that its SQL names. */
     public List<String> models() {
         return Stream.of(
                         steps.values().stream(),

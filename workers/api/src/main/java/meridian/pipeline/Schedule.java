@@ -8,13 +8,13 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import meridian.server.config.Kind;
 
-/** When a batch pipeline runs again. */
+/** Determines when a batch pipeline runs again. */
 @FunctionalInterface
 public interface Schedule {
     Kind<Schedule> KIND =
             Kind.of("a cron expression in UTC such as '0 3 * * *', or a pause such as 1h", "1h", Schedule::parse);
 
-    /** The start of the next run, in Unix time. */
+    /** Returns the start of the next run, in Unix time. */
     long next(long finishedMillis);
 
     private static Schedule parse(String text) {

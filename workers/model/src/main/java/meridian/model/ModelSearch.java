@@ -168,7 +168,7 @@ public final class ModelSearch {
                 type, options.target(), rows, options.folds(), options.seed(), ranked, classes, trials, confusion);
     }
 
-    /** Permutation importance. */
+    /** Returns the permutation importance of a column. */
     private double importance(Fold fold, int column) {
         List<Sample> donors = new ArrayList<>(fold.heldOut.samples());
         Collections.shuffle(donors, random);

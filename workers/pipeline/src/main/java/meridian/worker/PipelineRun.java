@@ -226,7 +226,10 @@ final class PipelineRun {
                         pointer, attempt.number(), Machine.clock().unixMillis(), transactionsOpenSince));
     }
 
-    /** After an exception Flink would delete the checkpoint, although the node may have saved it. */
+    /**
+     * Saves a checkpoint, and halts the process if that fails. After an exception Flink would delete the checkpoint,
+     * although the node may have saved it.
+     */
     private void saveOrHalt(String pointer) {
         try {
             save(pointer);
@@ -263,7 +266,7 @@ final class PipelineRun {
         }
     }
 
-    /** Those of earlier attempts. */
+    /** Deletes the checkpoints of earlier attempts. */
     private void deleteCheckpoints() throws IOException {
         Folders.delete(new Path(attempt.folder()), object -> {
             String path = object.getPath().toString();

@@ -144,7 +144,7 @@ final class Session implements AutoCloseable {
         }
     }
 
-    /** In DuckDB's own format, since Parquet lacks some of its types. */
+    /** Writes a table to a file in DuckDB's own format, since Parquet lacks some of its types. */
     private Path materialize(String table) {
         Path file = newFile();
         database.execute(

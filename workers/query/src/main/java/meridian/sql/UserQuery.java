@@ -23,7 +23,7 @@ final class UserQuery {
     private static final Set<String> GENERATORS =
             Set.of("range", "generate_series", "unnest", "json_each", "json_tree");
 
-    /** Of all but expressions, which have a {@code class}. */
+    /** The allowed types of syntax nodes other than expressions, which have a {@code class}. */
     private static final Set<String> NODE_TYPES = Set.of(
             "SELECT_NODE",
             "SET_OPERATION_NODE",
@@ -180,7 +180,7 @@ final class UserQuery {
         }
     }
 
-    /** Of a string literal; otherwise empty. */
+    /** Returns the text of a string literal, and an empty string for any other expression. */
     static String text(JsonNode expression) {
         return expression.path("literal").path("kind").asText().equals("STRING")
                 ? expression.path("literal").path("text").asText()

@@ -72,9 +72,9 @@ public final class Compiler {
     private final WorkerApi.Attempt attempt;
     private final Names names;
     private final Map<String, Plan.Table> tables = new LinkedHashMap<>();
-    /** By part. */
+    /** The table of each part of the pipeline. */
     private final Map<String, Table> views = new LinkedHashMap<>();
-    /** By source. */
+    /** The rejected rows of each source. */
     private final Map<String, DataStream<RowData>> rejects = new LinkedHashMap<>();
 
     /** The inputs of {@link LateRows}, by the name of each source that has an event time. */

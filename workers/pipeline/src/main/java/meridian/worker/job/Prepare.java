@@ -44,7 +44,7 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
     /** The event times of the rows that may be late in a step: see {@link LateRows}. */
     static final OutputTag<Long> TIMES = new OutputTag<>("times", Types.LONG);
 
-    /** With JSON's escapes it still fits into a Kafka message. */
+    /** A record of this size still fits into a Kafka message with JSON's escapes. */
     private static final int RECORD_BYTES_MAX = 128 << 10;
 
     private final String part;

@@ -112,7 +112,7 @@ public final class Sinks {
                 .setParallelism(rows.getParallelism());
     }
 
-    /** The value of a single column, or a JSON object. */
+    /** Returns the value of a single column, or a JSON object. */
     private static Optional<SerializationSchema<RowData>> messageKey(RowType type, List<String> key) {
         Rows.Json json = new Rows.Json(type, key);
         return switch (key.size()) {
@@ -229,7 +229,10 @@ public final class Sinks {
                     .collect(Collectors.joining("/"));
         }
 
-        /** Without percent-encoding: Flink encodes the path of a pending file again whenever it serializes it. */
+        /**
+         * Replaces the characters that are unsafe in a path. It avoids percent-encoding, since Flink encodes the path
+         * of a pending file again whenever it serializes it.
+         */
         private static String encode(String value) {
             String encoded = UNSAFE.matcher(value).replaceAll("_");
             return encoded.isEmpty() || encoded.length() > VALUE_LENGTH_MAX ? "__HIVE_DEFAULT_PARTITION__" : encoded;
