@@ -14,17 +14,17 @@ public final class Bytes implements Comparable<Bytes> {
         this.wire = wire;
     }
 
-    /** A copy of the array. */
+    /** Returns a copy of the array. */
     public static Bytes of(byte... bytes) {
         return new Bytes(ByteString.copyFrom(bytes));
     }
 
-    /** The text in UTF-8. */
+    /** Returns the text in UTF-8. */
     public static Bytes utf8(String text) {
         return new Bytes(ByteString.copyFromUtf8(text));
     }
 
-    /** The empty byte string. */
+    /** Returns the empty byte string. */
     public static Bytes empty() {
         return EMPTY;
     }
@@ -37,22 +37,22 @@ public final class Bytes implements Comparable<Bytes> {
         return wire;
     }
 
-    /** The number of bytes. */
+    /** Returns the number of bytes. */
     public int length() {
         return wire.size();
     }
 
-    /** Whether the length is 0. */
+    /** Returns whether the length is 0. */
     public boolean isEmpty() {
         return wire.isEmpty();
     }
 
-    /** Whether these bytes start with the prefix. */
+    /** Returns whether these bytes start with the prefix. */
     public boolean startsWith(Bytes prefix) {
         return wire.startsWith(prefix.wire);
     }
 
-    /** A copy of the bytes. */
+    /** Returns a copy of the bytes. */
     public byte[] toByteArray() {
         return wire.toByteArray();
     }
@@ -77,7 +77,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wire.hashCode();
     }
 
-    /** For display: the text, if it is UTF-8. */
+    /** Returns the text if the bytes are valid UTF-8, and otherwise their hexadecimal form. */
     @Override
     public String toString() {
         return wire.isValidUtf8() ? wire.toStringUtf8() : HexFormat.of().formatHex(wire.toByteArray());

@@ -2,10 +2,10 @@ package meridian.client;
 
 /** A change of a key. */
 public sealed interface Change {
-    /** The key. */
+    /** Returns the key. */
     Bytes key();
 
-    /** The revision of the change. */
+    /** Returns the revision of the change. */
     long revision();
 
     /** The key was written. */

@@ -38,7 +38,7 @@ public final class Election {
         this.entrance = entrance;
     }
 
-    /** The election's name. */
+    /** Returns the election's name. */
     public Bytes name() {
         return name;
     }
@@ -53,17 +53,17 @@ public final class Election {
                 .orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
-    /** As {@link #campaign(Bytes)}. */
+    /** Calls {@link #campaign(Bytes)} with the value in UTF-8. */
     public Leadership campaign(String value) throws InterruptedException {
         return campaign(Bytes.utf8(value));
     }
 
-    /** As {@link #campaign(Bytes)}, with a timeout. */
+    /** Campaigns like {@link #campaign(Bytes)}. The result is empty if the timeout expires first. */
     public Optional<Leadership> campaign(Bytes value, Duration timeout) throws InterruptedException {
         return campaign(value, Deadline.in(timeout));
     }
 
-    /** As {@link #campaign(Bytes)}, asynchronously. Canceling the future withdraws the candidacy. */
+    /** Runs {@link #campaign(Bytes)} asynchronously. Canceling the future withdraws the candidacy. */
     public CompletableFuture<Leadership> campaignAsync(Bytes value) {
         return Tasks.start(
                 calls.executor(), () -> campaign(value, Deadline.none()).orElseThrow(), Leadership::close);
@@ -73,7 +73,7 @@ public final class Election {
         return entrance.apply(value).enter(null, deadline).map(it -> new Leadership(calls, name, it));
     }
 
-    /** The current leader's key and value. */
+    /** Returns the current leader's key and value. */
     public Optional<KeyValue> leader() {
         LeaderRequest message = LeaderRequest.newBuilder().setName(name.wire()).build();
         try {

@@ -39,7 +39,7 @@ public final class FencedLock {
         this.entrance = entrance;
     }
 
-    /** The lock's name. */
+    /** Returns the lock's name. */
     public Bytes name() {
         return name;
     }
@@ -61,7 +61,7 @@ public final class FencedLock {
         return again.isPresent() ? again : entrance.enterNow(self).map(it -> opened(self, it));
     }
 
-    /** As {@link #lock}, with a timeout. */
+    /** Acquires the lock like {@link #lock}. The result is empty if the timeout expires first. */
     public Optional<LockHold> tryLock(Duration timeout) throws InterruptedException {
         return take(Deadline.in(timeout));
     }
@@ -96,7 +96,7 @@ public final class FencedLock {
         });
     }
 
-    /** As {@link #lock}, asynchronously. Canceling the future cancels the wait; an undelivered hold is closed. */
+    /** Runs {@link #lock} asynchronously. Canceling the future cancels the wait; an undelivered hold is closed. */
     public CompletableFuture<LockHold> lockAsync() {
         return Tasks.start(
                 entrance.calls().executor(),
@@ -104,7 +104,7 @@ public final class FencedLock {
                 LockHold::close);
     }
 
-    /** As {@link #tryLock(Duration)}, asynchronously. Canceling the future cancels the wait. */
+    /** Runs {@link #tryLock(Duration)} asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<Optional<LockHold>> tryLockAsync(Duration timeout) {
         return Tasks.start(
                 entrance.calls().executor(),
@@ -129,7 +129,7 @@ public final class FencedLock {
         }
     }
 
-    /** Whether this thread holds it, as far as this process knows. */
+    /** Returns whether this thread holds it, as far as this process knows. */
     public boolean isHeldByCurrentThread() {
         return lastOf(Thread.currentThread()).filter(LockHold::isHeld).isPresent();
     }

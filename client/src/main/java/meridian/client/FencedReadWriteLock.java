@@ -17,17 +17,17 @@ public final class FencedReadWriteLock {
         this.writer = writer;
     }
 
-    /** The lock's name. */
+    /** Returns the lock's name. */
     public Bytes name() {
         return writer.name();
     }
 
-    /** The shared side. */
+    /** Returns the shared side. */
     public FencedLock readLock() {
         return readers;
     }
 
-    /** The exclusive side. */
+    /** Returns the exclusive side. */
     public FencedLock writeLock() {
         return writer;
     }

@@ -16,25 +16,25 @@ public abstract sealed class Hold implements AutoCloseable permits LockHold, Per
         this.holding = holding;
     }
 
-    /** The hold's key. It exists as long as the hold lasts. */
+    /** Returns the hold's key. It exists as long as the hold lasts. */
     public final Bytes key() {
         return holding.ticket().key();
     }
 
-    /** The hold's fencing token. */
+    /** Returns the hold's fencing token. */
     public final Fence fence() {
         return holding.ticket().fence();
     }
 
-    /** The hold's session. */
+    /** Returns the hold's session. */
     public final Session session() {
         return holding.ticket().session();
     }
 
     /**
-     * Whether it is held, as far as this process knows. False once it was released, and once the session's lease may
-     * have expired. True may already be stale when it is used: operations that depend on the hold should check the
-     * fence, as {@link Transaction#ifHeld} does.
+     * Returns whether it is held, as far as this process knows. False once it was released, and once the session's
+     * lease may have expired. True may already be stale when it is used: operations that depend on the hold should
+     * check the fence, as {@link Transaction#ifHeld} does.
      */
     public final boolean isHeld() {
         return !closed.get() && holding.isHeld();
@@ -60,7 +60,7 @@ public abstract sealed class Hold implements AutoCloseable permits LockHold, Per
         return holding.giveBack();
     }
 
-    /** As {@link #release}. */
+    /** Calls {@link #release}. */
     @Override
     public final void close() {
         release();

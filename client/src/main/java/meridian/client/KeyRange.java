@@ -14,27 +14,27 @@ public final class KeyRange {
         this.end = end;
     }
 
-    /** A single key. */
+    /** Returns the range of a single key. */
     public static KeyRange key(Bytes key) {
         return new KeyRange(requireSome(key), ByteString.EMPTY);
     }
 
-    /** A single key. */
+    /** Returns the range of a single key. */
     public static KeyRange key(String key) {
         return key(Bytes.utf8(key));
     }
 
-    /** All keys with this prefix. */
+    /** Returns the range of all keys with this prefix. */
     public static KeyRange prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix.wire(), behind(prefix.wire()));
     }
 
-    /** All keys with this prefix. */
+    /** Returns the range of all keys with this prefix. */
     public static KeyRange prefix(String prefix) {
         return prefix(Bytes.utf8(prefix));
     }
 
-    /** All keys from the first, inclusive, to the last, exclusive. */
+    /** Returns the range of all keys from the first, inclusive, to the last, exclusive. */
     public static KeyRange between(Bytes first, Bytes last) {
         if (requireSome(first).size() == 0 || first.compareTo(last) >= 0) {
             throw new IllegalArgumentException("no key lies from " + first + " to before " + last);
@@ -42,12 +42,12 @@ public final class KeyRange {
         return new KeyRange(first.wire(), last.wire());
     }
 
-    /** All keys. */
+    /** Returns the range of all keys. */
     public static KeyRange all() {
         return new KeyRange(FROM_HERE_ON, FROM_HERE_ON);
     }
 
-    /** The first key after all keys with the prefix; there is none for a prefix of only 0xFF bytes. */
+    /** Returns the first key after all keys with the prefix; there is none for a prefix of only 0xFF bytes. */
     private static ByteString behind(ByteString prefix) {
         for (int last = prefix.size() - 1; last >= 0; last--) {
             if (prefix.byteAt(last) != (byte) 0xFF) {
@@ -76,7 +76,7 @@ public final class KeyRange {
         return start;
     }
 
-    /** In protocol form: empty for a single key, a zero byte for no end. */
+    /** Returns the end of the range in protocol form: empty for a single key, a zero byte for no end. */
     public ByteString end() {
         return end;
     }

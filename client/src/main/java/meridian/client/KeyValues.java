@@ -32,37 +32,37 @@ public final class KeyValues {
         this.calls = calls;
     }
 
-    /** The key and its value, if it exists. */
+    /** Returns the key and its value, if it exists. */
     public Optional<KeyValue> get(String key) {
         return get(Bytes.utf8(key));
     }
 
-    /** The key and its value, if it exists. */
+    /** Returns the key and its value, if it exists. */
     public Optional<KeyValue> get(Bytes key) {
         return reading(key).now();
     }
 
-    /** As {@link #get(Bytes)}. */
+    /** Runs {@link #get(Bytes)} asynchronously. */
     public CompletableFuture<Optional<KeyValue>> getAsync(Bytes key) {
         return reading(key);
     }
 
-    /** As {@link #get(String)}. */
+    /** Runs {@link #get(String)} asynchronously. */
     public CompletableFuture<Optional<KeyValue>> getAsync(String key) {
         return reading(Bytes.utf8(key));
     }
 
-    /** All keys of a range, with their values. */
+    /** Returns all keys of a range, with their values. */
     public Listing list(KeyRange range) {
         return list(range, ReadOptions.DEFAULT);
     }
 
-    /** The keys of a range. */
+    /** Returns the keys of a range. */
     public Listing list(KeyRange range, ReadOptions options) {
         return listing(range, options).now();
     }
 
-    /** As {@link #list(KeyRange, ReadOptions)}. */
+    /** Runs {@link #list(KeyRange, ReadOptions)} asynchronously. */
     public CompletableFuture<Listing> listAsync(KeyRange range, ReadOptions options) {
         return listing(range, options);
     }
@@ -82,17 +82,17 @@ public final class KeyValues {
         return putting(new Operation.Put(key, value, lease.id())).now();
     }
 
-    /** As {@link #put(String, String)}. */
+    /** Runs {@link #put(String, String)} asynchronously. */
     public CompletableFuture<Long> putAsync(String key, String value) {
         return putAsync(Bytes.utf8(key), Bytes.utf8(value));
     }
 
-    /** As {@link #put(Bytes, Bytes)}. */
+    /** Runs {@link #put(Bytes, Bytes)} asynchronously. */
     public CompletableFuture<Long> putAsync(Bytes key, Bytes value) {
         return putting(new Operation.Put(key, value, 0));
     }
 
-    /** As {@link #put(Bytes, Bytes, Lease)}. */
+    /** Runs {@link #put(Bytes, Bytes, Lease)} asynchronously. */
     public CompletableFuture<Long> putAsync(Bytes key, Bytes value, Lease lease) {
         return putting(new Operation.Put(key, value, lease.id()));
     }
@@ -112,7 +112,7 @@ public final class KeyValues {
         return deleting(range).now();
     }
 
-    /** As {@link #delete(KeyRange)}. */
+    /** Runs {@link #delete(KeyRange)} asynchronously. */
     public CompletableFuture<Long> deleteAsync(KeyRange range) {
         return deleting(range);
     }
@@ -128,12 +128,12 @@ public final class KeyValues {
         return OptimisticTransaction.run(this, Deadline.in(calls.settings().timeLimit()), work);
     }
 
-    /** The name by which requests to a sharded space refer to a key of another space. */
+    /** Returns the name by which requests to a sharded space refer to a key of another space. */
     public static Bytes inSpace(String space, Bytes key) {
         return Bytes.of(Bytes.utf8(inSpace(space, "")).wire().concat(key.wire()));
     }
 
-    /** The name by which requests to a sharded space refer to a key of another space. */
+    /** Returns the name by which requests to a sharded space refer to a key of another space. */
     public static String inSpace(String space, String key) {
         return "meridian/space/" + space + "/" + key;
     }

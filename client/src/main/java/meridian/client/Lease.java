@@ -20,12 +20,12 @@ public final class Lease implements AutoCloseable {
         this.timeToLive = timeToLive;
     }
 
-    /** The lease ID. */
+    /** Returns the lease ID. */
     public long id() {
         return id;
     }
 
-    /** The granted TTL, which may exceed the requested one. */
+    /** Returns the granted TTL, which may exceed the requested one. */
     public Duration timeToLive() {
         return timeToLive;
     }
@@ -40,7 +40,7 @@ public final class Lease implements AutoCloseable {
         return Duration.ofSeconds(seconds);
     }
 
-    /** The remaining TTL; empty if the lease has ended. */
+    /** Returns the remaining TTL; empty if the lease has ended. */
     public Optional<Duration> remaining() {
         long seconds = leases.remaining(id).now();
         return seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
@@ -60,7 +60,7 @@ public final class Lease implements AutoCloseable {
         }
     }
 
-    /** In hexadecimal, as etcd's tools print it and as it appears in queue keys. */
+    /** Returns the ID in hexadecimal, as etcd's tools print it and as it appears in queue keys. */
     public String name() {
         return Long.toHexString(id);
     }

@@ -8,17 +8,17 @@ public final class Machine {
 
     private Machine() {}
 
-    /** Nanoseconds of a monotonic clock. Only differences are meaningful. */
+    /** Returns the nanoseconds of a monotonic clock. Only differences are meaningful. */
     public static long nanos() {
         return System.nanoTime();
     }
 
-    /** Any number, also a negative one. */
+    /** Returns any number, also a negative one. */
     public static long random() {
         return RANDOM.nextLong();
     }
 
-    /** From 0 to less than 1. */
+    /** Returns a random number from 0 to less than 1. */
     public static double fraction() {
         return RANDOM.nextDouble();
     }

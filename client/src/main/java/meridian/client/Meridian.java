@@ -90,7 +90,7 @@ public final class Meridian implements AutoCloseable {
     }
 
     /**
-     * A client with default settings, without TLS or a login. It sends no request yet.
+     * Creates a client with default settings, without TLS or a login. It sends no request yet.
      *
      * @param addresses of all nodes, or of as many as are known: comma-separated {@code host:port}
      */
@@ -98,17 +98,17 @@ public final class Meridian implements AutoCloseable {
         return builder(addresses).connect();
     }
 
-    /** A builder, for settings beyond {@link #connect}. */
+    /** Returns a builder, for settings beyond {@link #connect}. */
     public static MeridianBuilder builder(String addresses) {
         return new MeridianBuilder(Channels.addresses(addresses));
     }
 
-    /** The store. */
+    /** Returns the store. */
     public KeyValues kv() {
         return keyValues;
     }
 
-    /** The service registry; see {@link MeridianBuilder#registry}. */
+    /** Returns the service registry; see {@link MeridianBuilder#registry}. */
     public synchronized Services services() {
         Services known = services;
         if (known == null) {
@@ -151,8 +151,8 @@ public final class Meridian implements AutoCloseable {
     }
 
     /**
-     * The client's own session, which locks and elections use by default. It is opened on first use, and again after it
-     * was lost.
+     * Returns the client's own session, which locks and elections use by default. It is opened on first use, and again
+     * after it was lost.
      */
     public Session session() {
         opening.lock();
@@ -175,32 +175,32 @@ public final class Meridian implements AutoCloseable {
         return session;
     }
 
-    /** The number of open sessions. */
+    /** Returns the number of open sessions. */
     int sessions() {
         return sessions.size();
     }
 
-    /** A lock that is held through the client's own session. */
+    /** Returns a lock that is held through the client's own session. */
     public FencedLock lock(String name) {
         return lock(Bytes.utf8(name));
     }
 
-    /** A lock that is held through the client's own session. */
+    /** Returns a lock that is held through the client's own session. */
     public FencedLock lock(Bytes name) {
         return new FencedLock(name, entrance(this, name, new WaitQueue(calls, name), this::session));
     }
 
-    /** A lock that is held through this session. */
+    /** Returns a lock that is held through this session. */
     public FencedLock lock(Bytes name, Session session) {
         return new FencedLock(name, entrance(owner(session), name, new WaitQueue(calls, name), alive(session)));
     }
 
-    /** A read-write lock. Holds have their own sessions. */
+    /** Returns a read-write lock. Holds have their own sessions. */
     public FencedReadWriteLock readWriteLock(String name) {
         return readWriteLock(Bytes.utf8(name));
     }
 
-    /** A read-write lock. Holds have their own sessions. */
+    /** Returns a read-write lock. Holds have their own sessions. */
     public FencedReadWriteLock readWriteLock(Bytes name) {
         return new FencedReadWriteLock(side(named(name), Side.READ), side(named(name), Side.WRITE));
     }
@@ -209,52 +209,52 @@ public final class Meridian implements AutoCloseable {
         return new FencedLock(name, new ReadWriteAcquire(places, name, side, owners));
     }
 
-    /** A distributed semaphore. Holds have their own sessions. */
+    /** Returns a distributed semaphore. Holds have their own sessions. */
     public SharedSemaphore semaphore(String name) {
         return semaphore(Bytes.utf8(name));
     }
 
-    /** A distributed semaphore. Holds have their own sessions. */
+    /** Returns a distributed semaphore. Holds have their own sessions. */
     public SharedSemaphore semaphore(Bytes name) {
         return new SharedSemaphore(named(name), places);
     }
 
-    /** A distributed countdown latch. */
+    /** Returns a distributed countdown latch. */
     public SharedLatch latch(String name) {
         return latch(Bytes.utf8(name));
     }
 
-    /** A distributed countdown latch. */
+    /** Returns a distributed countdown latch. */
     public SharedLatch latch(Bytes name) {
         return new SharedLatch(named(name), calls);
     }
 
-    /** A barrier that opens when this many parties have arrived. */
+    /** Returns a barrier that opens when this many parties have arrived. */
     public SharedBarrier barrier(String name, int parties) {
         return barrier(Bytes.utf8(name), parties);
     }
 
-    /** A barrier that opens when this many parties have arrived. */
+    /** Returns a barrier that opens when this many parties have arrived. */
     public SharedBarrier barrier(Bytes name, int parties) {
         return new SharedBarrier(named(name), parties, calls, this::anotherSession);
     }
 
-    /** A distributed atomic long. */
+    /** Returns a distributed atomic long. */
     public SharedLong atomicLong(String name) {
         return atomicLong(Bytes.utf8(name));
     }
 
-    /** A distributed atomic long. */
+    /** Returns a distributed atomic long. */
     public SharedLong atomicLong(Bytes name) {
         return new SharedLong(named(name), calls);
     }
 
-    /** A distributed atomic reference. */
+    /** Returns a distributed atomic reference. */
     public SharedReference atomicReference(String name) {
         return atomicReference(Bytes.utf8(name));
     }
 
-    /** A distributed atomic reference. */
+    /** Returns a distributed atomic reference. */
     public SharedReference atomicReference(Bytes name) {
         return new SharedReference(named(name), calls);
     }
@@ -263,17 +263,17 @@ public final class Meridian implements AutoCloseable {
         return openSession(settings.sessionTimeToLive());
     }
 
-    /** An election in which the client campaigns with its own session. */
+    /** Returns an election in which the client campaigns with its own session. */
     public Election election(String name) {
         return election(Bytes.utf8(name));
     }
 
-    /** An election in which the client campaigns with its own session. */
+    /** Returns an election in which the client campaigns with its own session. */
     public Election election(Bytes name) {
         return election(name, this, this::session);
     }
 
-    /** An election in which the client campaigns with this session. */
+    /** Returns an election in which the client campaigns with this session. */
     public Election election(Bytes name, Session session) {
         return election(name, owner(session), alive(session));
     }

@@ -52,7 +52,7 @@ public final class MeridianBuilder {
         return new Meridian(this);
     }
 
-    /** The client's name, sent to the nodes and used for its threads [meridian-client]. */
+    /** Sets the client's name, sent to the nodes and used for its threads [meridian-client]. */
     public MeridianBuilder name(String newName) {
         name = newName;
         return this;
@@ -84,46 +84,49 @@ public final class MeridianBuilder {
         return this;
     }
 
-    /** Presents this client certificate, whose name is the user's; two PEM files [none]. Needs one of the above. */
+    /**
+     * Presents this client certificate, whose name is the user's; two PEM files [none]. It requires {@link #trust} or
+     * {@link #trustLikeThisMachine}.
+     */
     public MeridianBuilder certificate(Path newCertificate, Path newKey) {
         certificate = newCertificate.toFile();
         key = newKey.toFile();
         return this;
     }
 
-    /** The timeout of a call, including all attempts [10 s]. Calls that wait for other clients have their own. */
+    /** Sets the timeout of a call, including all attempts [10 s]. Calls that wait for other clients have their own. */
     public MeridianBuilder timeLimit(Duration limit) {
         timeLimit = limit;
         return this;
     }
 
-    /** The timeout of one attempt that can be retried on another node [2 s]. */
+    /** Sets the timeout of one attempt that can be retried on another node [2 s]. */
     public MeridianBuilder attemptLimit(Duration limit) {
         attemptLimit = limit;
         return this;
     }
 
-    /** The connect timeout [1 s]. */
+    /** Sets the connect timeout [1 s]. */
     public MeridianBuilder connectLimit(Duration limit) {
         connectLimit = limit;
         return this;
     }
 
-    /** The initial and maximum retry backoff [10 ms, 500 ms]. */
+    /** Sets the initial and maximum retry backoff [10 ms, 500 ms]. */
     public MeridianBuilder retryPause(Duration min, Duration max) {
         retryPauseMin = min;
         retryPauseMax = max;
         return this;
     }
 
-    /** The initial and maximum time for which a failed node is avoided [200 ms, 5 s]. */
+    /** Sets the initial and maximum time for which a failed node is avoided [200 ms, 5 s]. */
     public MeridianBuilder nodeRest(Duration min, Duration max) {
         nodeRestMin = min;
         nodeRestMax = max;
         return this;
     }
 
-    /** How often the nodes are polled for the leader [5 s]. They are polled immediately when the leader fails. */
+    /** Sets how often the nodes are polled for the leader [5 s]. They are polled immediately when the leader fails. */
     public MeridianBuilder leaderCheckInterval(Duration interval) {
         leaderCheckInterval = interval;
         return this;
@@ -139,14 +142,14 @@ public final class MeridianBuilder {
         return this;
     }
 
-    /** The TTL of the client's own session [10 s]. */
+    /** Sets the TTL of the client's own session [10 s]. */
     public MeridianBuilder sessionTimeToLive(Duration timeToLive) {
         sessionTimeToLive = timeToLive;
         return this;
     }
 
     /**
-     * The maximum number of in-flight calls [10,000]. More fail immediately. Session renewals and releases do not
+     * Sets the maximum number of in-flight calls [10,000]. More fail immediately. Session renewals and releases do not
      * count.
      */
     public MeridianBuilder callsMax(int max) {
@@ -154,31 +157,34 @@ public final class MeridianBuilder {
         return this;
     }
 
-    /** The maximum response size [16 MiB]. */
+    /** Sets the maximum response size [16 MiB]. */
     public MeridianBuilder messageBytesMax(int max) {
         messageBytesMax = max;
         return this;
     }
 
-    /** How many messages of a watch are buffered for a slow reader [16]. The rest waits at the node. */
+    /** Sets how many messages of a watch are buffered for a slow reader [16]. The rest waits at the node. */
     public MeridianBuilder watchBatchesMax(int max) {
         watchBatchesMax = max;
         return this;
     }
 
-    /** How many threads of this client may wait for the same name [10,000]. More fail at once. */
+    /** Sets how many threads of this client may wait for the same name [10,000]. More fail at once. */
     public MeridianBuilder lockWaitersMax(int max) {
         lockWaitersMax = max;
         return this;
     }
 
-    /** The space that all keys, leases and locks of this client are in. Without it, that of the port. */
+    /** Sets the space of all keys, leases and locks of this client [that of the port]. */
     public MeridianBuilder space(String spaceName) {
         space = spaceName;
         return this;
     }
 
-    /** The addresses of the registry's HTTP API, comma-separated, the nearest first [the nodes' hosts with port 8500]. */
+    /**
+     * Sets the addresses of the registry's HTTP API, comma-separated, the nearest first [the nodes' hosts with port
+     * 8500].
+     */
     public MeridianBuilder registry(String list) {
         registryAddresses = Channels.addresses(list);
         return this;

@@ -18,12 +18,12 @@ public abstract sealed class MeridianException extends RuntimeException
         super(message, cause);
     }
 
-    /** Whether the request may have been applied anyway. */
+    /** Returns whether the request may have been applied anyway. */
     public final boolean mayHaveHappened() {
         return this instanceof OutcomeUnknownException;
     }
 
-    /** A copy with the caller's stack trace. The original's is that of an internal thread. */
+    /** Returns a copy with the caller's stack trace. The original's is that of an internal thread. */
     public abstract MeridianException again();
 
     public final String text() {

@@ -62,7 +62,7 @@ public final class OptimisticTransaction {
         return commit.commit().succeeded();
     }
 
-    /** The key's value, if it exists. */
+    /** Returns the key's value, if it exists. */
     public Optional<Bytes> get(Bytes key) {
         Optional<Bytes> written = writes.get(key);
         return written != null ? written : reads.computeIfAbsent(key, this::read);
@@ -74,12 +74,12 @@ public final class OptimisticTransaction {
         return found.map(KeyValue::value);
     }
 
-    /** The key's value as text, if it exists. */
+    /** Returns the key's value as text, if it exists. */
     public Optional<String> get(String key) {
         return get(Bytes.utf8(key)).map(Bytes::utf8);
     }
 
-    /** The keys of a range with their values. A key that another client adds to it is a conflict too. */
+    /** Returns the keys of a range with their values. A key that another client adds to it is a conflict too. */
     public SortedMap<Bytes, Bytes> list(KeyRange range) {
         Listing listing = store.list(range);
         commit.ifNoneNewer(range, listing.revision());
@@ -116,7 +116,7 @@ public final class OptimisticTransaction {
         delete(Bytes.utf8(key));
     }
 
-    /** As {@link Operation#send(String, String, String)}. */
+    /** Sends a message if the transaction commits; see {@link Operation#send(String, String, String)}. */
     public void send(String topic, String key, String value) {
         messages.add(Operation.send(topic, key, value));
     }

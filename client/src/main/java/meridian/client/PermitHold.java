@@ -11,7 +11,7 @@ public final class PermitHold extends Hold {
         this.permits = permits;
     }
 
-    /** The number of permits. */
+    /** Returns the number of permits. */
     public int permits() {
         return permits;
     }

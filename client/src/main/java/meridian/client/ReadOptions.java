@@ -23,22 +23,22 @@ public record ReadOptions(long revision, int limit, boolean keysOnly, boolean ma
         }
     }
 
-    /** The state of this revision, which must not be compacted yet. */
+    /** Returns options that read the state of this revision, which must not be compacted yet. */
     public ReadOptions at(long newRevision) {
         return new ReadOptions(newRevision, limit, keysOnly, mayBeOld, maxAge);
     }
 
-    /** At most this many keys. */
+    /** Returns options that read at most this many keys. */
     public ReadOptions limited(int newLimit) {
         return new ReadOptions(revision, newLimit, keysOnly, mayBeOld, maxAge);
     }
 
-    /** Without values. */
+    /** Returns options that read keys without their values. */
     public ReadOptions withoutValues() {
         return new ReadOptions(revision, limit, true, mayBeOld, maxAge);
     }
 
-    /** A possibly stale read of the contacted node's local state. */
+    /** Returns options for a possibly stale read of the contacted node's local state. */
     public ReadOptions possiblyOld() {
         return new ReadOptions(revision, limit, keysOnly, true, maxAge);
     }

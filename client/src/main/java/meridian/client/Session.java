@@ -66,12 +66,12 @@ public final class Session implements AutoCloseable {
         return session;
     }
 
-    /** Its lease. Attach keys to it to have them deleted with the session. */
+    /** Returns its lease. Attach keys to it to have them deleted with the session. */
     public Lease lease() {
         return lease;
     }
 
-    /** Whether its lease certainly still exists, by this process's clock. */
+    /** Returns whether its lease certainly still exists, by this process's clock. */
     public boolean isAlive() {
         lock.lock();
         try {
@@ -157,7 +157,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** False if there is nothing to renew any more. */
+    /** Waits until the next renewal is due. Returns false if there is nothing to renew any more. */
     private boolean awaitTurn(Deadline turn) {
         lock.lock();
         try {
@@ -263,7 +263,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** True if its lease certainly existed until now. */
+    /** Ends the session without throwing. Returns true if its lease certainly existed until now. */
     public boolean endQuietly() {
         boolean alive = isAlive();
         try {

@@ -22,7 +22,7 @@ public record Settings(
         int messageBytesMax,
         int watchBatchesMax,
         int lockWaitersMax) {
-    /** Of a session: a shorter one cannot be renewed in time. */
+    /** A session with a shorter TTL cannot be renewed in time. */
     private static final Duration TIME_TO_LIVE_MIN = Duration.ofSeconds(1);
 
     static final Settings DEFAULT = new Settings(

@@ -32,12 +32,12 @@ public final class SharedBarrier {
         this.sessions = sessions;
     }
 
-    /** The barrier's name. */
+    /** Returns the barrier's name. */
     public Bytes name() {
         return name;
     }
 
-    /** The number of parties. */
+    /** Returns the number of parties. */
     public int parties() {
         return parties;
     }
@@ -50,12 +50,12 @@ public final class SharedBarrier {
         return await(Deadline.none()).orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
-    /** As {@link #await()}, with a timeout. Empty on timeout; this party is then not counted. */
+    /** Waits like {@link #await()}. If the timeout expires first, the result is empty and this party is not counted. */
     public OptionalInt await(Duration timeout) throws InterruptedException {
         return await(Deadline.in(timeout));
     }
 
-    /** As {@link #await()}, asynchronously. Canceling the future cancels the wait. */
+    /** Runs {@link #await()} asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<Integer> awaitAsync() {
         return Tasks.start(calls.executor(), this::await, arrival -> {});
     }

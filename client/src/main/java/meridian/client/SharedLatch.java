@@ -26,7 +26,7 @@ public final class SharedLatch {
         this.calls = calls;
     }
 
-    /** The latch's name. */
+    /** Returns the latch's name. */
     public Bytes name() {
         return name;
     }
@@ -47,7 +47,7 @@ public final class SharedLatch {
         return countingDown().now();
     }
 
-    /** As {@link #countDown}. */
+    /** Runs {@link #countDown} asynchronously. */
     public CompletableFuture<Integer> countDownAsync() {
         return countingDown();
     }
@@ -59,7 +59,7 @@ public final class SharedLatch {
                 CoordinationGrpc.getCountDownLatchMethod(), message, Idempotency.WRITE, LatchResponse::getCount));
     }
 
-    /** The current count. */
+    /** Returns the current count. */
     public int count() {
         GetLatchRequest message =
                 GetLatchRequest.newBuilder().setName(name.wire()).build();
@@ -73,12 +73,12 @@ public final class SharedLatch {
         awaiting(Deadline.none()).awaitResponse();
     }
 
-    /** As {@link #await()}, with a timeout. False on timeout. */
+    /** Waits like {@link #await()}, and returns false if the timeout expires first. */
     public boolean await(Duration timeout) throws InterruptedException {
         return awaiting(Deadline.in(timeout)).awaitResponse();
     }
 
-    /** As {@link #await()}, asynchronously. True when the count is 0. */
+    /** Returns a future that completes with true when the count is 0. */
     public CompletableFuture<Boolean> awaitAsync() {
         return awaiting(Deadline.none());
     }

@@ -23,12 +23,12 @@ public final class SharedLong {
         this.calls = calls;
     }
 
-    /** The key that it is stored in. */
+    /** Returns the key that it is stored in. */
     public Bytes name() {
         return name;
     }
 
-    /** The current value. */
+    /** Returns the current value. */
     public long get() {
         return change(it -> it, Idempotency.READ, ChangeNumberResponse::getAfter)
                 .now();
@@ -60,7 +60,7 @@ public final class SharedLong {
         return addAndGet(1);
     }
 
-    /** As {@link #addAndGet}. */
+    /** Runs {@link #addAndGet} asynchronously. */
     public CompletableFuture<Long> addAndGetAsync(long delta) {
         return adding(delta, ChangeNumberResponse::getAfter);
     }

@@ -23,12 +23,12 @@ public final class SharedReference {
         this.calls = calls;
     }
 
-    /** The key that it is stored in. */
+    /** Returns the key that it is stored in. */
     public Bytes name() {
         return name;
     }
 
-    /** The current value. */
+    /** Returns the current value. */
     public Optional<Bytes> get() {
         return change(it -> it, Idempotency.READ, response -> value(response.getAfter()))
                 .now();

@@ -51,7 +51,7 @@ public final class SharedSemaphore {
      */
     public record Permits(int total, int available) {}
 
-    /** The semaphore's name. */
+    /** Returns the semaphore's name. */
     public Bytes name() {
         return name;
     }
@@ -80,7 +80,7 @@ public final class SharedSemaphore {
                         SetPermitsResponse::getSet));
     }
 
-    /** The total and available permits. */
+    /** Returns the total and available permits. */
     public Permits permits() {
         GetPermitsRequest message =
                 GetPermitsRequest.newBuilder().setName(name.wire()).build();
@@ -104,12 +104,12 @@ public final class SharedSemaphore {
         return places.acquireNow(demand(permits)).map(this::begin);
     }
 
-    /** As {@link #acquire}, with a timeout. */
+    /** Acquires permits like {@link #acquire}. The result is empty if the timeout expires first. */
     public Optional<PermitHold> tryAcquire(int permits, Duration timeout) throws InterruptedException {
         return acquire(permits, Deadline.in(timeout));
     }
 
-    /** As {@link #acquire}, asynchronously. Canceling the future cancels the wait. */
+    /** Runs {@link #acquire} asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<PermitHold> acquireAsync(int permits) {
         return Tasks.start(places.calls().executor(), () -> acquire(permits), PermitHold::close);
     }

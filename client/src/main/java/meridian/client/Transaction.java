@@ -30,62 +30,64 @@ public final class Transaction {
         this.calls = calls;
     }
 
-    /** Only while the hold's lock, permits or leadership is still held. This checks the fence. */
+    /** Requires that the hold's lock, permits or leadership is still held. This checks the fence. */
     public Transaction ifHeld(Hold hold) {
         return ifCreatedAt(hold.key(), hold.fence().number());
     }
 
-    /** As {@link #ifHeld(Hold)}, for a transaction in a sharded space and a hold in the named one. */
+    /**
+     * Adds the condition of {@link #ifHeld(Hold)}, for a transaction in a sharded space and a hold in the named one.
+     */
     public Transaction ifHeld(String space, Hold hold) {
         return ifCreatedAt(KeyValues.inSpace(space, hold.key()), hold.fence().number());
     }
 
-    /** Only if the key does not exist. */
+    /** Requires that the key does not exist. */
     public Transaction ifAbsent(Bytes key) {
         return ifCreatedAt(key, 0);
     }
 
-    /** Only if the key does not exist. */
+    /** Requires that the key does not exist. */
     public Transaction ifAbsent(String key) {
         return ifAbsent(Bytes.utf8(key));
     }
 
-    /** Only if the key exists. */
+    /** Requires that the key exists. */
     public Transaction ifPresent(Bytes key) {
         return given(compare(key, CompareTarget.CREATE, CompareResult.GREATER).setCreateRevision(0));
     }
 
-    /** Only if the key exists. */
+    /** Requires that the key exists. */
     public Transaction ifPresent(String key) {
         return ifPresent(Bytes.utf8(key));
     }
 
-    /** Only if the key has this value. */
+    /** Requires that the key has this value. */
     public Transaction ifValue(Bytes key, Bytes value) {
         return given(compare(key, CompareTarget.VALUE, CompareResult.EQUAL).setValue(value.wire()));
     }
 
-    /** Only if the key has this value. */
+    /** Requires that the key has this value. */
     public Transaction ifValue(String key, String value) {
         return ifValue(Bytes.utf8(key), Bytes.utf8(value));
     }
 
-    /** Only if the key was last modified at this revision: it is unchanged since it was read. */
+    /** Requires that the key was last modified at this revision: it is unchanged since it was read. */
     public Transaction ifUnchangedSince(Bytes key, long modRevision) {
         return given(compare(key, CompareTarget.MOD, CompareResult.EQUAL).setModRevision(modRevision));
     }
 
-    /** Only if the key is as it was read. */
+    /** Requires that the key is as it was read. */
     public Transaction ifUnchanged(KeyValue read) {
         return ifUnchangedSince(read.key(), read.modRevision());
     }
 
-    /** Only if the key was created at this revision; 0: if it does not exist. */
+    /** Requires that the key was created at this revision, or for 0 that it does not exist. */
     public Transaction ifCreatedAt(Bytes key, long createRevision) {
         return given(compare(key, CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(createRevision));
     }
 
-    /** Only if no key of the range was written after the revision. It does not notice deletions. */
+    /** Requires that no key of the range was written after the revision. It does not notice deletions. */
     Transaction ifNoneNewer(KeyRange range, long revision) {
         return given(compare(Bytes.of(range.start()), CompareTarget.MOD, CompareResult.LESS)
                 .setRangeEnd(range.end())
@@ -104,7 +106,7 @@ public final class Transaction {
         return this;
     }
 
-    /** The operations to run if all conditions hold, or if there are none. */
+    /** Sets the operations to run if all conditions hold, or if there are none. */
     public Transaction then(Operation... operations) {
         for (Operation operation : operations) {
             request.addSuccess(Converters.of(operation));
@@ -112,7 +114,7 @@ public final class Transaction {
         return this;
     }
 
-    /** The operations to run if a condition does not hold. */
+    /** Sets the operations to run if a condition does not hold. */
     public Transaction orElse(Operation... operations) {
         for (Operation operation : operations) {
             request.addFailure(Converters.of(operation));
@@ -134,7 +136,7 @@ public final class Transaction {
         return calls.call(Request.of(KVGrpc.getTxnMethod(), request.build(), effect(), TransactionResult::of));
     }
 
-    /** For requests that the methods above cannot express. */
+    /** Returns the underlying request, for conditions and operations that the other methods cannot express. */
     public TxnRequest.Builder request() {
         return request;
     }

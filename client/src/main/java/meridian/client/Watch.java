@@ -55,12 +55,12 @@ public final class Watch implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("the watch on " + range + " is closed"));
     }
 
-    /** As {@link #next()}, with a timeout. */
+    /** Waits for the next signal like {@link #next()}. The result is empty if the timeout expires first. */
     public Optional<WatchSignal> next(Duration timeout) throws InterruptedException {
         return next(Deadline.in(timeout));
     }
 
-    /** Empty on timeout, or if the watch was closed. */
+    /** Waits for the next signal. The result is empty on timeout, or if the watch was closed. */
     Optional<WatchSignal> next(Deadline deadline) throws InterruptedException {
         reading.lockInterruptibly();
         try {

@@ -4,12 +4,13 @@ import java.util.Optional;
 import meridian.client.SessionLostException;
 import org.jspecify.annotations.Nullable;
 
-/** How this client's threads acquire a named resource. */
+/** Defines how this client's threads acquire a named resource. */
 public interface AcquireStrategy {
     Calls calls();
 
     /**
-     * The thread's existing hold. Throws {@link SessionLostException} if it was lost and the thread does not know yet.
+     * Returns the thread's existing hold. Throws {@link SessionLostException} if it was lost and the thread does not
+     * know yet.
      */
     Optional<ReentrantHold> heldBy(Thread thread);
 

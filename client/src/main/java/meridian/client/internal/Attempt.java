@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One request to one node, and its outcome. */
+/** Sends one request to one node, and reports its outcome. */
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
     /** Set once any part of the request may have left this process. */
     private volatile boolean sent;
@@ -53,12 +53,12 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
         call.halfClose();
     }
 
-    /** Never fails. */
+    /** Returns the attempt's outcome as a future that never fails. */
     CompletableFuture<Completion<R>> ending() {
         return ending;
     }
 
-    /** It ends at once. */
+    /** Ends the attempt at once. */
     synchronized void cancel() {
         if (begun) {
             call.cancel("given up", null);

@@ -40,7 +40,7 @@ public record Deadline(long nanos) {
         return nanos - now <= 0;
     }
 
-    /** Whether at most this time is left. */
+    /** Returns whether at most this time is left. */
     boolean isWithin(Duration time) {
         return remainingNanos() <= time.toNanos();
     }

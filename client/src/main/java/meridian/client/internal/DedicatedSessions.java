@@ -75,7 +75,10 @@ public final class DedicatedSessions {
                 response -> response)));
     }
 
-    /** For requests that do not wait for other clients, so that the client's timeout ends them soon enough. */
+    /**
+     * Sends a request even if the thread was interrupted before. It is for requests that do not wait for other clients,
+     * so that the client's timeout ends them soon enough.
+     */
     private Optional<Won> uninterrupted(Query question) {
         boolean interrupted = Thread.interrupted();
         try {
@@ -90,7 +93,7 @@ public final class DedicatedSessions {
         }
     }
 
-    /** Without a hold, after a failure or an empty result, the session is of no use. */
+    /** Sends a request in a new session, which is kept only if it has acquired a hold. */
     private Optional<Won> request(Query question) throws InterruptedException {
         Session session = sessions.get();
         boolean won = false;

@@ -23,7 +23,7 @@ public final class Endpoint {
         return channel;
     }
 
-    /** 0 until it has reported its member ID. */
+    /** Returns the node's member ID, or 0 until it has reported that. */
     long member() {
         return member;
     }

@@ -110,7 +110,7 @@ public final class Failures {
         };
     }
 
-    /** The exception for a failed future, with the waiting caller's stack trace. */
+    /** Returns the exception for a failed future, with the waiting caller's stack trace. */
     static RuntimeException rethrown(Throwable failure) {
         return switch (unwrapped(failure)) {
             case MeridianException known -> known.again();

@@ -119,7 +119,7 @@ public final class LocalQueueAcquire implements AcquireStrategy {
         }
     }
 
-    /** If it is not, the turn has passed. */
+    /** Returns whether the resource is free, and otherwise passes the turn to the next thread. */
     private boolean isFree(LocalQueue turn) {
         boolean free = false;
         try {

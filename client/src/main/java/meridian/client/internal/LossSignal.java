@@ -26,7 +26,7 @@ public final class LossSignal {
         return reason != null;
     }
 
-    /** False if it has already happened. Notifies no listener yet. */
+    /** Records the loss without notifying the listeners yet. Returns false if it was already recorded. */
     public synchronized boolean happen(SessionLostException why) {
         if (reason != null) {
             return false;
@@ -35,7 +35,7 @@ public final class LossSignal {
         return true;
     }
 
-    /** Each listener on its own thread, so that none delays the others. */
+    /** Calls each listener on its own thread, so that none delays the others. */
     public void report() {
         reason().ifPresent(why -> takeListeners().forEach(listener -> report(listener, why)));
     }
@@ -50,7 +50,7 @@ public final class LossSignal {
         executor.execute(() -> listener.accept(why));
     }
 
-    /** At once if it has happened already. */
+    /** Registers a listener, which is called at once if the loss has happened already. */
     public void onHappening(Consumer<SessionLostException> listener) {
         Optional<SessionLostException> known;
         synchronized (this) {

@@ -48,7 +48,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    /** As {@link #now}, for interruptible callers. */
+    /** Blocks for the response. An interrupt cancels the call, and is thrown. */
     public T awaitResponse() throws InterruptedException {
         try {
             return get();
@@ -60,7 +60,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    /** As {@link #now}, for calls that an interrupted thread must still complete. The deadline bounds it. */
+    /** Blocks for the response even if the thread is interrupted. The call's deadline bounds the wait. */
     public T uninterrupted() {
         boolean interrupted = false;
         try {
@@ -85,7 +85,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         handle((response, failure) -> response).join();
     }
 
-    /** The number of attempts, including unsent ones. */
+    /** Returns the number of attempts, including unsent ones. */
     int attempts() {
         return attempts.get();
     }

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import meridian.client.MeridianException;
 import meridian.client.Session;
 
-/** How a session acquires and releases a named resource. */
+/** Defines how a session acquires and releases a named resource. */
 public interface QueuedResource {
     /**
      * Waits for its turn. Throws {@link MeridianException} on timeout.
@@ -13,12 +13,12 @@ public interface QueuedResource {
      */
     Ticket enter(Session session, Deadline deadline) throws InterruptedException;
 
-    /** Whether no other session holds it or waits for it. */
+    /** Returns whether no other session holds it or waits for it. */
     boolean isFree(Session session);
 
     /** Removes any queue entry of the session, after it gave up waiting. */
     CompletableFuture<?> leave(Session session);
 
-    /** True if it was held until now. */
+    /** Releases the resource. The result is true if it was held until now. */
     PendingCall<?, ?, Boolean> release(Ticket ticket);
 }

@@ -34,7 +34,10 @@ public record Request<Q, R, T>(
         return new Request<>(method, message, effect, waits, false, limited, response, interceptors);
     }
 
-    /** For renewals, releases and logins, without which other calls could not continue. */
+    /**
+     * Exempts the request from the limit on calls in flight. This is for renewals, releases and logins, without which
+     * other calls could not continue.
+     */
     public Request<Q, R, T> unlimited() {
         return new Request<>(method, message, effect, waits, fresh, false, response, interceptors);
     }
@@ -44,7 +47,7 @@ public record Request<Q, R, T>(
         return new Request<>(method, message, effect, waits, fresh, limited, response, those);
     }
 
-    /** For messages. */
+    /** Returns the method's name for error messages. */
     String name() {
         return method.getBareMethodName() == null ? method.getFullMethodName() : method.getBareMethodName();
     }

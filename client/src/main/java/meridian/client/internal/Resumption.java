@@ -22,7 +22,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
     private final MethodDescriptor<Q, R> method;
     private final Supplier<Q> message;
 
-    /** Since the last message. Token rejections and connection failures are counted separately. */
+    /** Counts failures since the last message. Token rejections and connection failures are counted separately. */
     private int failures;
 
     private int logins;
@@ -42,7 +42,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
         return closed;
     }
 
-    /** The next message. Empty on timeout, or if the stream was closed. */
+    /** Returns the next message. Empty on timeout, or if the stream was closed. */
     public Optional<R> next(Deadline deadline) throws InterruptedException {
         while (!closed) {
             Optional<Item<R>> item = opened(deadline).poll(deadline);

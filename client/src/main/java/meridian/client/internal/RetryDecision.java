@@ -90,7 +90,7 @@ public enum RetryDecision {
         return this != OPEN && this != UNREADABLE;
     }
 
-    /** Whether the request may be retried, on any node. */
+    /** Returns whether the request may be retried, on any node. */
     boolean allowsRetry(Idempotency effect) {
         return switch (this) {
             case NOT_SENT, NOT_NOW -> true;
@@ -99,7 +99,7 @@ public enum RetryDecision {
         };
     }
 
-    /** Whether to back off from the node. */
+    /** Returns whether to back off from the node. */
     boolean blamesNode() {
         return this == NOT_SENT || this == NOT_NOW || this == OPEN;
     }

@@ -14,14 +14,14 @@ public final class Staleness {
 
     private final AtomicReference<Metadata> trailers = new AtomicReference<>();
 
-    /** For the read's request. */
+    /** Returns the interceptors that send a read's maximum age, and capture its actual age. */
     public List<ClientInterceptor> atMost(Duration maxAge) {
         return List.of(
                 Headers.attach("meridian-max-age", maxAge.toMillis() + "ms"),
                 MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
     }
 
-    /** Available after the response. */
+    /** Returns the age of the data, which is available after the response. */
     public Optional<Duration> age() {
         return Optional.ofNullable(trailers.get())
                 .map(all -> all.get(AGE))

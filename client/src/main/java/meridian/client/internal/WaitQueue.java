@@ -41,7 +41,7 @@ public final class WaitQueue implements QueuedResource {
         return name;
     }
 
-    /** The keys of all holders and waiters. */
+    /** Returns the keys of all holders and waiters. */
     static KeyRange keys(Bytes name) {
         return KeyRange.prefix(Bytes.of(name.wire().concat(ByteString.copyFromUtf8("/"))));
     }

@@ -20,7 +20,7 @@ import meridian.client.internal.RegistryHttp;
 
 /** The healthy instances of a service. Its methods send no request; while no node responds it keeps the last list. */
 public final class ServiceList implements AutoCloseable {
-    /** Short, since a node that hangs is noticed only after this time. */
+    /** The wait of one request is short, since a node that hangs is noticed only after this time. */
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final RegistryHttp http;
@@ -43,12 +43,12 @@ public final class ServiceList implements AutoCloseable {
         poll();
     }
 
-    /** Those of the nearest region first. */
+    /** Returns the instances, those of the nearest region first. */
     public List<ServiceInstance> instances() {
         return instances;
     }
 
-    /** One of the nearest region that has any, at random by weight. */
+    /** Chooses an instance in the nearest region that has any, at random by weight. */
     public Optional<ServiceInstance> choose() {
         List<ServiceInstance> all = instances;
         List<ServiceInstance> nearest = all.stream()
@@ -65,7 +65,7 @@ public final class ServiceList implements AutoCloseable {
         return nearest.stream().findFirst();
     }
 
-    /** Whether the last request failed, or was served by a node without a leader. */
+    /** Returns whether the last request failed, or was served by a node without a leader. */
     public boolean isStale() {
         return stale;
     }

@@ -41,12 +41,12 @@ public final class ServiceRegistration implements AutoCloseable {
         register();
     }
 
-    /** The instance's ID in the registry. */
+    /** Returns the instance's ID in the registry. */
     public String id() {
         return instance.service() + "-" + instance.host() + "-" + instance.port();
     }
 
-    /** Why the last heartbeat, or the deregistration, has failed. */
+    /** Returns why the last heartbeat, or the deregistration, has failed. */
     public Optional<MeridianException> error() {
         return error;
     }

@@ -49,7 +49,9 @@ public final class Services {
         return registration;
     }
 
-    /** The healthy instances of a service in all regions, kept current until the list or the client is closed. */
+    /**
+     * Returns the healthy instances of a service in all regions, kept current until the list or the client is closed.
+     */
     public ServiceList discover(String service) {
         ServiceList list = new ServiceList(http, settings, service, regions(), open::remove);
         open.put(list, list::close);
@@ -57,7 +59,7 @@ public final class Services {
         return list;
     }
 
-    /** By their distance from the client's own. */
+    /** Returns the regions, ordered by their distance from the client's own. */
     private List<String> regions() {
         List<String> regions = List.of(JSON.fromJson(
                 http.send("GET", "catalog/datacenters?dc=" + ownRegion, "", settings.timeLimit())
