@@ -2,20 +2,15 @@ package meridian.cli;
 
 import io.etcd.jetcd.api.AuthDisableRequest;
 import io.etcd.jetcd.api.AuthEnableRequest;
-import java.util.concurrent.Callable;
-import meridian.command.ExitCode;
+import meridian.command.ClusterCommand;
 import meridian.command.Failure;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** Commands that enable and disable access control, or stand in for it. */
 final class AccessCommand {
     private AccessCommand() {}
 
     @Command(
-            name = "on",
             description = "Enables access control: every request needs a login.",
             footer = {
                 "",
@@ -26,50 +21,26 @@ final class AccessCommand {
                 "  meridian user grant root root",
                 "  meridian access on"
             })
-    static final class On implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
-        private final Screen screen;
-
-        On(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
+    static final class On extends ClusterCommand implements Runnable {
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts().authEnable(AuthEnableRequest.getDefaultInstance()));
             screen.print("Access control is on.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "off",
             description = "Disables access control. Users and roles are kept.",
             footer = {"", "Examples:", "  meridian access off --user root"})
-    static final class Off implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
-        private final Screen screen;
-
-        Off(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
+    static final class Off extends ClusterCommand implements Runnable {
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts().authDisable(AuthDisableRequest.getDefaultInstance()));
             screen.print("Access control is off: all requests are allowed.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "secret",
             description = "Prints the owner's secret of a node on this machine.",
             footer = {
                 "",
@@ -79,25 +50,14 @@ final class AccessCommand {
                 "Examples:",
                 "  meridian access secret"
             })
-    static final class Secret implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
-        private final Screen screen;
-
-        Secret(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
+    static final class Secret extends ClusterCommand implements Runnable {
         @Override
-        public Integer call() {
+        public void run() {
             screen.print(
                     remote.ownerSecret()
                             .orElseThrow(
                                     () -> new Failure(
                                             "The node's data folder cannot be read. Run this on its machine, as its user, with its --data or --config.")));
-            return ExitCode.OK;
         }
     }
 }

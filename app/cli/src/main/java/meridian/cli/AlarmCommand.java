@@ -2,30 +2,17 @@ package meridian.cli;
 
 import io.etcd.jetcd.api.AlarmRequest;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "alarm",
         description = "Shows alarms, such as an exceeded quota, or clears them.",
         footer = {"", "Examples:", "  meridian alarm", "  meridian alarm --clear"})
-final class AlarmCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class AlarmCommand extends ClusterCommand implements Callable<Integer> {
     @Option(names = "--clear", description = "Clear all alarms.")
     private boolean clear;
-
-    private final Screen screen;
-
-    AlarmCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

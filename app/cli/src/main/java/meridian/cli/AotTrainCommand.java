@@ -10,7 +10,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import meridian.base.Address;
-import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
@@ -19,9 +18,9 @@ import meridian.cli.local.LocalNode;
 import meridian.cli.local.NodeFile;
 import meridian.cli.local.NodeLauncher;
 import meridian.cli.local.OwnerSecret;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +32,8 @@ import picocli.CommandLine.Option;
  * small cluster and creates the cache for nodes; one runs commands and creates theirs, because each start loads all that a
  * cache contains; one sends the {@link TrainingLoad}, so that client code does not show in the nodes' profiles.
  */
-@Command(name = "aot-train", hidden = true, description = "Runs a sample workload for the JVM's AOT caches.")
-final class AotTrainCommand implements Callable<Integer> {
+@Command(hidden = true, description = "Runs a sample workload for the JVM's AOT caches.")
+final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
     private static final int NODES = 3;
     private static final int PORT_TRIES_MAX = 20;
 
@@ -55,13 +54,9 @@ final class AotTrainCommand implements Callable<Integer> {
     private List<String> endpoints = List.of();
 
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
-    AotTrainCommand(Installation installation, Screen screen, Disk disk) {
+    AotTrainCommand(Installation installation) {
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

@@ -14,20 +14,17 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.access.AuditLog;
-import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
+import meridian.command.BaseCommand;
 import meridian.command.DurationConverter;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -35,7 +32,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "audit",
         description = "Shows the audit logs of this machine's nodes.",
         footer = {
             "",
@@ -45,7 +41,7 @@ import picocli.CommandLine.Option;
             "  meridian audit --since 1h",
             "  meridian audit --user anna --refused --output json"
         })
-final class AuditCommand implements Callable<Integer> {
+final class AuditCommand extends BaseCommand implements Runnable {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -72,17 +68,13 @@ final class AuditCommand implements Callable<Integer> {
     private OutputFormat output = OutputFormat.text;
 
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
-    AuditCommand(Installation installation, Screen screen, Disk disk) {
+    AuditCommand(Installation installation) {
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override
-    public Integer call() {
+    public void run() {
         LocalCluster local = cluster.cluster(installation, disk);
         if (local.isEmpty()) {
             throw new Failure("There is no cluster in " + local.folder() + ", so there is no audit log.");
@@ -93,7 +85,6 @@ final class AuditCommand implements Callable<Integer> {
                 .sorted(Comparator.comparing(entry -> entry.path("time").asText()))
                 .toList();
         show(entries.subList(Math.max(0, entries.size() - limit), entries.size()));
-        return ExitCode.OK;
     }
 
     private static Instant parse(String text) {

@@ -80,7 +80,7 @@ final class Commands implements CommandContext {
                 for (Component<?> component : components) {
                     topics.merge(
                             component.helpTopic(),
-                            component.commands(this),
+                            component.commands(),
                             (first, second) -> Stream.concat(first.stream(), second.stream())
                                     .toList());
                 }
@@ -100,22 +100,22 @@ final class Commands implements CommandContext {
         return new EnumMap<>(Map.of(
                 HelpTopic.CLUSTER,
                 List.of(
-                        CommandEntry.of("up", () -> new UpCommand(installation, screen, disk, this::remote)),
-                        CommandEntry.of("dev", () -> DevCommand.create(installation, environment, screen, disk)),
-                        CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
+                        CommandEntry.of("up", () -> new UpCommand(installation, this::remote)),
+                        CommandEntry.of("dev", () -> DevCommand.create(installation, environment)),
+                        CommandEntry.of("down", () -> new DownCommand(installation)),
                         CommandEntry.of("status", () -> {
                             RemoteOptions remote = remote();
-                            return new StatusCommand(remote, remote.cluster(), installation, screen, disk);
+                            return new StatusCommand(remote, remote.cluster(), installation);
                         }),
-                        CommandEntry.of("doctor", () -> new DoctorCommand(remote(), screen)),
+                        CommandEntry.of("doctor", () -> new DoctorCommand()),
                         CommandEntry.group("member", "Manages cluster members.", this::members),
-                        CommandEntry.of("join", () -> new JoinCommand(components, screen, disk)),
+                        CommandEntry.of("join", () -> new JoinCommand(components)),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
                 List.of(
-                        CommandEntry.of("apply", () -> new ApplyCommand(this, components)),
-                        CommandEntry.of("diff", () -> new DiffCommand(this, components)),
-                        CommandEntry.of("export", () -> new ExportCommand(this, components)),
+                        CommandEntry.of("apply", () -> new ApplyCommand(components)),
+                        CommandEntry.of("diff", () -> new DiffCommand(components)),
+                        CommandEntry.of("export", () -> new ExportCommand(components)),
                         CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
                 HelpTopic.SECURITY,
                 List.of(
@@ -125,110 +125,110 @@ final class Commands implements CommandContext {
                         CommandEntry.group("token", "Manages API tokens.", this::tokens),
                         CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
                         CommandEntry.group("encryption", "Manages the keys for encryption at rest.", this::encryption),
-                        CommandEntry.of("audit", () -> new AuditCommand(installation, screen, disk))),
+                        CommandEntry.of("audit", () -> new AuditCommand(installation))),
                 HelpTopic.MAINTENANCE,
                 List.of(
                         CommandEntry.group(
                                 "snapshot", "Saves, checks and restores snapshots of one space.", this::snapshots),
                         CommandEntry.group("upgrade", "Checks and finishes a rolling upgrade.", this::upgrades),
-                        CommandEntry.of("compact", () -> new CompactCommand(remote(), screen)),
-                        CommandEntry.of("defrag", () -> new DefragCommand(remote(), screen)),
-                        CommandEntry.of("alarm", () -> new AlarmCommand(remote(), screen))),
+                        CommandEntry.of("compact", () -> new CompactCommand()),
+                        CommandEntry.of("defrag", () -> new DefragCommand()),
+                        CommandEntry.of("alarm", () -> new AlarmCommand())),
                 HelpTopic.SETUP,
                 List.of(
                         CommandEntry.group(
                                 "context", "Selects the cluster that commands connect to.", this::contextCommands),
-                        CommandEntry.of("env", () -> new EnvCommand(components, remote(), passwords, screen)),
+                        CommandEntry.of("env", () -> new EnvCommand(components)),
                         CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
-                        CommandEntry.of("completion", () -> new CompletionCommand(screen, this::everything)),
-                        CommandEntry.of("version", () -> new VersionCommand(screen)),
-                        CommandEntry.of("aot-train", () -> new AotTrainCommand(installation, screen, disk)))));
+                        CommandEntry.of("completion", () -> new CompletionCommand(this::everything)),
+                        CommandEntry.of("version", () -> new VersionCommand()),
+                        CommandEntry.of("aot-train", () -> new AotTrainCommand(installation)))));
     }
 
     private List<CommandEntry> access() {
         return List.of(
-                CommandEntry.of("on", () -> new AccessCommand.On(remote(), screen)),
-                CommandEntry.of("off", () -> new AccessCommand.Off(remote(), screen)),
-                CommandEntry.of("secret", () -> new AccessCommand.Secret(remote(), screen)));
+                CommandEntry.of("on", () -> new AccessCommand.On()),
+                CommandEntry.of("off", () -> new AccessCommand.Off()),
+                CommandEntry.of("secret", () -> new AccessCommand.Secret()));
     }
 
     private List<CommandEntry> users() {
         return List.of(
-                CommandEntry.of("list", () -> new UserCommand.ListUsers(remote(), screen)),
-                CommandEntry.of("add", () -> new UserCommand.Add(remote(), screen, passwords)),
-                CommandEntry.of("password", () -> new UserCommand.Password(remote(), screen, passwords)),
-                CommandEntry.of("delete", () -> new UserCommand.Delete(remote(), screen)),
-                CommandEntry.of("grant", () -> new UserCommand.Grant(remote(), screen)),
-                CommandEntry.of("revoke", () -> new UserCommand.Revoke(remote(), screen)));
+                CommandEntry.of("list", () -> new UserCommand.ListUsers()),
+                CommandEntry.of("add", () -> new UserCommand.Add()),
+                CommandEntry.of("password", () -> new UserCommand.Password()),
+                CommandEntry.of("delete", () -> new UserCommand.Delete()),
+                CommandEntry.of("grant", () -> new UserCommand.Grant()),
+                CommandEntry.of("revoke", () -> new UserCommand.Revoke()));
     }
 
     private List<CommandEntry> tokens() {
         return List.of(
-                CommandEntry.of("create", () -> new TokenCommand.Create(remote(), screen)),
-                CommandEntry.of("list", () -> new TokenCommand.ListTokens(remote(), screen)),
-                CommandEntry.of("revoke", () -> new TokenCommand.Revoke(remote(), screen)));
+                CommandEntry.of("create", () -> new TokenCommand.Create()),
+                CommandEntry.of("list", () -> new TokenCommand.ListTokens()),
+                CommandEntry.of("revoke", () -> new TokenCommand.Revoke()));
     }
 
     private List<CommandEntry> roles() {
         return List.of(
-                CommandEntry.of("list", () -> new RoleCommand.ListRoles(remote(), screen)),
-                CommandEntry.of("add", () -> new RoleCommand.Add(remote(), screen)),
-                CommandEntry.of("delete", () -> new RoleCommand.Delete(remote(), screen)),
-                CommandEntry.of("grant", () -> new RoleCommand.Grant(remote(), screen)),
-                CommandEntry.of("revoke", () -> new RoleCommand.Revoke(remote(), screen)));
+                CommandEntry.of("list", () -> new RoleCommand.ListRoles()),
+                CommandEntry.of("add", () -> new RoleCommand.Add()),
+                CommandEntry.of("delete", () -> new RoleCommand.Delete()),
+                CommandEntry.of("grant", () -> new RoleCommand.Grant()),
+                CommandEntry.of("revoke", () -> new RoleCommand.Revoke()));
     }
 
     private List<CommandEntry> keys() {
         return List.of(
-                CommandEntry.of("get", () -> new GetCommand(remote(), screen)),
-                CommandEntry.of("put", () -> new PutCommand(remote(), screen, input)),
-                CommandEntry.of("del", () -> new DelCommand(remote(), screen)),
-                CommandEntry.of("watch", () -> new WatchCommand(remote(), screen)),
-                CommandEntry.of("txn", () -> new TxnCommand(remote(), screen)));
+                CommandEntry.of("get", () -> new GetCommand()),
+                CommandEntry.of("put", () -> new PutCommand()),
+                CommandEntry.of("del", () -> new DelCommand()),
+                CommandEntry.of("watch", () -> new WatchCommand()),
+                CommandEntry.of("txn", () -> new TxnCommand()));
     }
 
     private List<CommandEntry> members() {
         return List.of(
-                CommandEntry.of("list", () -> new MemberCommand.ListMembers(remote(), screen)),
-                CommandEntry.of("add", () -> new MemberCommand.Add(remote(), screen)),
-                CommandEntry.of("invite", () -> new InviteCommand(remote(), components, screen, disk)),
-                CommandEntry.of("remove", () -> new MemberCommand.Remove(remote(), screen)),
-                CommandEntry.of("promote", () -> new MemberCommand.Promote(remote(), screen)));
+                CommandEntry.of("list", () -> new MemberCommand.ListMembers()),
+                CommandEntry.of("add", () -> new MemberCommand.Add()),
+                CommandEntry.of("invite", () -> new InviteCommand(components)),
+                CommandEntry.of("remove", () -> new MemberCommand.Remove()),
+                CommandEntry.of("promote", () -> new MemberCommand.Promote()));
     }
 
     private List<CommandEntry> regions() {
         return List.of(
-                CommandEntry.of("list", () -> new SpaceCommand.ListRegions(this)),
-                CommandEntry.of("cut", () -> new RegionCommand.Cut(installation, screen, disk)),
-                CommandEntry.of("heal", () -> new RegionCommand.Heal(installation, screen, disk)),
-                CommandEntry.of("stop", () -> new RegionCommand.Stop(installation, screen, disk)));
+                CommandEntry.of("list", () -> new SpaceCommand.ListRegions()),
+                CommandEntry.of("cut", () -> new RegionCommand.Cut(installation)),
+                CommandEntry.of("heal", () -> new RegionCommand.Heal(installation)),
+                CommandEntry.of("stop", () -> new RegionCommand.Stop(installation)));
     }
 
     private List<CommandEntry> snapshots() {
         return List.of(
-                CommandEntry.of("save", () -> new SnapshotSaveCommand(remote(), screen, disk)),
-                CommandEntry.of("restore", () -> new SnapshotRestoreCommand(restoreTarget(), disk)),
-                CommandEntry.of("export", () -> new SnapshotExportCommand(screen, disk)),
-                CommandEntry.of("status", () -> new SnapshotStatusCommand(screen, disk)));
+                CommandEntry.of("save", () -> new SnapshotSaveCommand()),
+                CommandEntry.of("restore", () -> new SnapshotRestoreCommand()),
+                CommandEntry.of("export", () -> new SnapshotExportCommand()),
+                CommandEntry.of("status", () -> new SnapshotStatusCommand()));
     }
 
     private List<CommandEntry> upgrades() {
         return List.of(
-                CommandEntry.of("check", () -> new UpgradeCommand.Check(localNodes(), screen)),
-                CommandEntry.of("finish", () -> new UpgradeCommand.Finish(remote(), screen)));
+                CommandEntry.of("check", () -> new UpgradeCommand.Check()),
+                CommandEntry.of("finish", () -> new UpgradeCommand.Finish()));
     }
 
     private List<CommandEntry> certificates() {
         return List.of(
-                CommandEntry.of("init", () -> new CertCommand.Init(installation, screen, disk)),
-                CommandEntry.of("node", () -> new CertCommand.Node(installation, screen, disk)),
-                CommandEntry.of("client", () -> new CertCommand.Client(installation, screen, disk)));
+                CommandEntry.of("init", () -> new CertCommand.Init(installation)),
+                CommandEntry.of("node", () -> new CertCommand.Node(installation)),
+                CommandEntry.of("client", () -> new CertCommand.Client(installation)));
     }
 
     private List<CommandEntry> encryption() {
         return List.of(
-                CommandEntry.of("init", () -> new EncryptionCommand.Init(components, screen, disk)),
-                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate(components, screen, disk)));
+                CommandEntry.of("init", () -> new EncryptionCommand.Init(components)),
+                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate(components)));
     }
 
     private Contexts contexts() {
@@ -237,17 +237,17 @@ final class Commands implements CommandContext {
 
     private List<CommandEntry> contextCommands() {
         return List.of(
-                CommandEntry.of("list", () -> new ContextCommand.ListContexts(contexts(), screen)),
-                CommandEntry.of("set", () -> new ContextCommand.Set(contexts(), screen)),
-                CommandEntry.of("use", () -> new ContextCommand.Use(contexts(), screen)),
-                CommandEntry.of("delete", () -> new ContextCommand.Delete(contexts(), screen)));
+                CommandEntry.of("list", () -> new ContextCommand.ListContexts(contexts())),
+                CommandEntry.of("set", () -> new ContextCommand.Set(contexts())),
+                CommandEntry.of("use", () -> new ContextCommand.Use(contexts())),
+                CommandEntry.of("delete", () -> new ContextCommand.Delete(contexts())));
     }
 
     private List<CommandEntry> configuration() {
         return List.of(
-                CommandEntry.of("check", () -> new ConfigCheckCommand(components, screen, disk)),
-                CommandEntry.of("schema", () -> new ConfigSchemaCommand(components, screen)),
-                CommandEntry.of("docs", () -> new ConfigDocsCommand(installation, screen, disk)));
+                CommandEntry.of("check", () -> new ConfigCheckCommand(components)),
+                CommandEntry.of("schema", () -> new ConfigSchemaCommand(components)),
+                CommandEntry.of("docs", () -> new ConfigDocsCommand(installation)));
     }
 
     private CommandLine everything() {
@@ -298,7 +298,7 @@ final class Commands implements CommandContext {
     private CommandLine add(CommandLine parent, int depth, List<CommandEntry> entries) {
         Optional<CommandEntry> called = called(depth, entries);
         called.map(List::of).orElse(entries).forEach(entry -> {
-            CommandLine line = entry.build();
+            CommandLine line = entry.build(this);
             parent.addSubcommand(
                     entry.name(), add(line, depth + 1, entry.below().get()));
         });

@@ -3,36 +3,23 @@ package meridian.cli;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "compact",
         description = "Compacts the history before a revision.",
         footer = {"", "Examples:", "  meridian compact            all history up to now", "  meridian compact 4711"})
-final class CompactCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class CompactCommand extends ClusterCommand implements Callable<Integer> {
     @Parameters(
             index = "0",
             arity = "0..1",
             paramLabel = "REVISION",
             description = "The oldest revision to keep (default: the current one).")
     private long revision;
-
-    private final Screen screen;
-
-    CompactCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

@@ -1,11 +1,9 @@
 package meridian.cli;
 
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import meridian.command.ExitCode;
-import meridian.command.Screen;
+import meridian.command.BaseCommand;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,7 +12,6 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "completion",
         description = "Prints a shell completion script.",
         footer = {
             "",
@@ -22,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "  source <(./meridian completion)          bash; in zsh after: autoload -U bashcompinit && bashcompinit",
             "  ./meridian completion fish | source"
         })
-final class CompletionCommand implements Callable<Integer> {
+final class CompletionCommand extends BaseCommand implements Runnable {
     /** Tests whether the words typed so far, without options, name a command. */
     private static final String FISH = """
             function __meridian_at
@@ -48,23 +45,20 @@ final class CompletionCommand implements Callable<Integer> {
             description = "bash or fish (default: ${DEFAULT-VALUE}).")
     private Shell shell = Shell.bash;
 
-    private final Screen screen;
     private final Supplier<CommandLine> everything;
 
-    CompletionCommand(Screen screen, Supplier<CommandLine> everything) {
-        this.screen = screen;
+    CompletionCommand(Supplier<CommandLine> everything) {
         this.everything = everything;
     }
 
     @Override
-    public Integer call() {
+    public void run() {
         CommandLine root = everything.get();
         screen.print(
                 switch (shell) {
                     case bash -> AutoComplete.bash(root.getCommandName(), root);
                     case fish -> FISH + String.join("\n", fish(root, "").toList());
                 });
-        return ExitCode.OK;
     }
 
     /** @param path the words that lead to the command, without the first */

@@ -5,10 +5,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import meridian.command.ExitCode;
+import meridian.command.BaseCommand;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,23 +17,20 @@ final class ContextCommand {
     private ContextCommand() {}
 
     @Command(
-            name = "list",
             description = "Lists the contexts; a star marks the current one.",
             footer = {"", "Examples:", "  meridian context list"})
-    static final class ListContexts implements Callable<Integer> {
+    static final class ListContexts extends BaseCommand implements Runnable {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
         private final Contexts contexts;
-        private final Screen screen;
 
-        ListContexts(Contexts contexts, Screen screen) {
+        ListContexts(Contexts contexts) {
             this.contexts = contexts;
-            this.screen = screen;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             String current = contexts.current();
             List<List<String>> rows = new ArrayList<>(List.of(List.of("", "NAME", "ENDPOINTS", "USER")));
             rows.add(List.of(star(Contexts.LOCAL, current), Contexts.LOCAL, "this machine's cluster", ""));
@@ -53,7 +48,6 @@ final class ContextCommand {
                 case json -> screen.json(Json.object().put("current", current).set("contexts", all));
                 case text -> screen.table(rows);
             }
-            return ExitCode.OK;
         }
 
         private static String star(String name, String current) {
@@ -62,14 +56,13 @@ final class ContextCommand {
     }
 
     @Command(
-            name = "set",
             description = "Adds or replaces a context. Passwords are not stored.",
             footer = {
                 "",
                 "Examples:",
                 "  meridian context set production --endpoints db1:2379,db2:2379 --cacert ca.pem --user anna"
             })
-    static final class Set implements Callable<Integer> {
+    static final class Set extends BaseCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The name.")
         private String name = "";
 
@@ -93,15 +86,13 @@ final class ContextCommand {
         private String key = "";
 
         private final Contexts contexts;
-        private final Screen screen;
 
-        Set(Contexts contexts, Screen screen) {
+        Set(Contexts contexts) {
             this.contexts = contexts;
-            this.screen = screen;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             Map<String, String> settings = new LinkedHashMap<>();
             settings.put("endpoints", endpoints);
             settings.put("user", user);
@@ -111,7 +102,6 @@ final class ContextCommand {
             settings.values().removeIf(String::isEmpty);
             contexts.set(new Contexts.Context(name, settings));
             screen.remark("Set " + name + ". Use it: ./meridian context use " + name);
-            return ExitCode.OK;
         }
 
         /** Later commands may run in another working directory. */
@@ -123,50 +113,42 @@ final class ContextCommand {
     }
 
     @Command(
-            name = "use",
             description = "Switches to a context, or back to this machine's cluster (local).",
             footer = {"", "Examples:", "  meridian context use production", "  meridian context use local"})
-    static final class Use implements Callable<Integer> {
+    static final class Use extends BaseCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The context.")
         private String name = "";
 
         private final Contexts contexts;
-        private final Screen screen;
 
-        Use(Contexts contexts, Screen screen) {
+        Use(Contexts contexts) {
             this.contexts = contexts;
-            this.screen = screen;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             contexts.use(name);
             screen.print("Commands talk to " + name + " now.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a context.",
             footer = {"", "Examples:", "  meridian context delete production"})
-    static final class Delete implements Callable<Integer> {
+    static final class Delete extends BaseCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The context.")
         private String name = "";
 
         private final Contexts contexts;
-        private final Screen screen;
 
-        Delete(Contexts contexts, Screen screen) {
+        Delete(Contexts contexts) {
             this.contexts = contexts;
-            this.screen = screen;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             contexts.delete(name);
             screen.print("Deleted " + name + ".");
-            return ExitCode.OK;
         }
     }
 }

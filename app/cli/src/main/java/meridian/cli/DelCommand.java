@@ -7,12 +7,9 @@ import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.KeyValue;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
@@ -23,15 +20,11 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "del",
         description = "Deletes keys and prints their count.",
         footer = {"", "Examples:", "  meridian kv del greeting", "  meridian kv del users/ --prefix"})
-final class DelCommand implements Callable<Integer> {
+final class DelCommand extends ClusterCommand implements Runnable {
     /** It exceeds the default of {@code store.requests.delete-timeout}. */
     private static final Duration RANGE_TIMEOUT = Duration.ofMinutes(15);
-
-    @Mixin
-    private final Remote remote;
 
     @Mixin
     private KeySelection selection = new KeySelection();
@@ -45,15 +38,8 @@ final class DelCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    private final Screen screen;
-
-    DelCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
                 .setKey(selection.start())
                 .setRangeEnd(selection.end())
@@ -65,7 +51,6 @@ final class DelCommand implements Callable<Integer> {
             case json -> screen.json(json(response));
             case text -> print(response);
         }
-        return ExitCode.OK;
     }
 
     /** Deleting millions of keys takes minutes, so a range has no short timeout unless the user gives one. */

@@ -7,22 +7,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.component.ComponentStatus;
 import meridian.component.ImpactReport;
 import meridian.component.Problem;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "doctor",
         description = "Diagnoses problems in the cluster and suggests fixes.",
         footer = {
             "",
@@ -32,21 +29,11 @@ import picocli.CommandLine.Option;
             "  meridian doctor",
             "  meridian doctor --output json"
         })
-final class DoctorCommand implements Callable<Integer> {
-
-    @Mixin
-    private final Remote remote;
-
+final class DoctorCommand extends ClusterCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
     private final Set<String> notes = new TreeSet<>();
-
-    DoctorCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

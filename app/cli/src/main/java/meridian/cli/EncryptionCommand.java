@@ -3,10 +3,9 @@ package meridian.cli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.base.Disk;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.server.encryption.EncryptionConfig;
 import meridian.server.encryption.Keyring;
@@ -14,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Writes the keyring that a configuration file names. */
-abstract class EncryptionCommand implements Callable<Integer> {
+abstract class EncryptionCommand extends BaseCommand implements Callable<Integer> {
     @Option(
             names = "--config",
             paramLabel = "FILE",
@@ -23,13 +22,9 @@ abstract class EncryptionCommand implements Callable<Integer> {
     private Path file = Path.of("");
 
     private final List<Component<?>> components;
-    final Screen screen;
-    final Disk disk;
 
-    private EncryptionCommand(List<Component<?>> components, Screen screen, Disk disk) {
+    private EncryptionCommand(List<Component<?>> components) {
         this.components = components;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override
@@ -44,7 +39,6 @@ abstract class EncryptionCommand implements Callable<Integer> {
     abstract void run(EncryptionConfig config);
 
     @Command(
-            name = "init",
             description = "Creates the keyring of a new cluster: a data key, encrypted with the master key.",
             footer = {
                 "",
@@ -54,8 +48,8 @@ abstract class EncryptionCommand implements Callable<Integer> {
                 "  meridian encryption init --config /etc/meridian/meridian.yaml"
             })
     static final class Init extends EncryptionCommand {
-        Init(List<Component<?>> components, Screen screen, Disk disk) {
-            super(components, screen, disk);
+        Init(List<Component<?>> components) {
+            super(components);
         }
 
         @Override
@@ -70,7 +64,6 @@ abstract class EncryptionCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "rotate",
             description = "Encrypts the keyring with a new master key. No data is rewritten, and no node restarts.",
             footer = {
                 "",
@@ -81,8 +74,8 @@ abstract class EncryptionCommand implements Callable<Integer> {
                 "  meridian encryption rotate --config /etc/meridian/meridian.yaml"
             })
     static final class Rotate extends EncryptionCommand {
-        Rotate(List<Component<?>> components, Screen screen, Disk disk) {
-            super(components, screen, disk);
+        Rotate(List<Component<?>> components) {
+            super(components);
         }
 
         @Override

@@ -8,13 +8,10 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +20,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "get",
         description = "Reads keys.",
         footer = {
             "",
@@ -32,10 +28,7 @@ import picocli.CommandLine.Option;
             "  meridian kv get users/ --prefix --limit 10",
             "  meridian kv get users/ --prefix --keys-only --output json"
         })
-final class GetCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class GetCommand extends ClusterCommand implements Runnable {
     @Mixin
     private KeySelection selection = new KeySelection();
 
@@ -63,15 +56,8 @@ final class GetCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
-
-    GetCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(selection.start())
                 .setRangeEnd(selection.end())
@@ -88,7 +74,6 @@ final class GetCommand implements Callable<Integer> {
             case json -> screen.json(json(response));
             case text -> print(response);
         }
-        return ExitCode.OK;
     }
 
     private RangeResponse recent(ClusterConnection session, RangeRequest request) {

@@ -7,14 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.cli.local.MemberChanges;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,25 +22,14 @@ final class MemberCommand {
     private MemberCommand() {}
 
     @Command(
-            name = "list",
             description = "Shows the members.",
             footer = {"", "Examples:", "  meridian member list", "  meridian member list --output json"})
-    static final class ListMembers implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class ListMembers extends ClusterCommand implements Runnable {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        private final Screen screen;
-
-        ListMembers(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             List<Member> members = remote.with(session -> new MemberChanges(session, screen).list());
             switch (output) {
                 case json ->
@@ -55,7 +42,6 @@ final class MemberCommand {
                                                     .toList())));
                 case text -> screen.table(rows(members));
             }
-            return ExitCode.OK;
         }
 
         private static List<List<String>> rows(List<Member> members) {
@@ -74,7 +60,6 @@ final class MemberCommand {
     }
 
     @Command(
-            name = "add",
             description = "Adds a member; the new node joins when it starts.",
             footer = {
                 "",
@@ -84,22 +69,12 @@ final class MemberCommand {
                 "Examples:",
                 "  meridian member add 10.0.0.4:2380 --learner"
             })
-    static final class Add implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Add extends ClusterCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "HOST:PORT", description = "Its peer address (peer.listen).")
         private String peer = "";
 
         @Option(names = "--learner", description = "Add it as a learner, without a vote until promoted.")
         private boolean learner;
-
-        private final Screen screen;
-
-        Add(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
 
         @Override
         public Integer call() {
@@ -112,7 +87,6 @@ final class MemberCommand {
     }
 
     @Command(
-            name = "remove",
             description = "Permanently removes a node from the cluster.",
             footer = {
                 "",
@@ -123,10 +97,7 @@ final class MemberCommand {
                 "  meridian member remove n3",
                 "  meridian member remove n3 --now"
             })
-    static final class Remove implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Remove extends ClusterCommand implements Callable<Integer> {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
@@ -135,13 +106,6 @@ final class MemberCommand {
 
         @Option(names = "--now", description = "Do not drain the node first.")
         private boolean now;
-
-        private final Screen screen;
-
-        Remove(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
 
         @Override
         public Integer call() {
@@ -155,22 +119,11 @@ final class MemberCommand {
     }
 
     @Command(
-            name = "promote",
             description = "Promotes a learner to a voter, once it has caught up.",
             footer = {"", "Examples:", "  meridian member promote n4"})
-    static final class Promote implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Promote extends ClusterCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's id.")
         private String node = "";
-
-        private final Screen screen;
-
-        Promote(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
 
         @Override
         public Integer call() {

@@ -5,22 +5,18 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.PutResponse;
 import java.io.IOException;
-import java.io.InputStream;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "put",
         description = "Writes a key.",
         footer = {
             "",
@@ -29,11 +25,8 @@ import picocli.CommandLine.Parameters;
             "  meridian kv put config/app - < app.yaml",
             "  meridian kv put greeting hi --prev-kv"
         })
-final class PutCommand implements Callable<Integer> {
+final class PutCommand extends ClusterCommand implements Callable<Integer> {
     private static final String FROM_INPUT = "-";
-
-    @Mixin
-    private final Remote remote;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
@@ -50,20 +43,11 @@ final class PutCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
-    private final InputStream input;
-
-    PutCommand(Remote remote, Screen screen, InputStream input) {
-        this.remote = remote;
-        this.screen = screen;
-        this.input = input;
-    }
-
     @Override
     public Integer call() throws IOException {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(Text.bytes(key))
-                .setValue(value.equals(FROM_INPUT) ? ByteString.readFrom(input) : Text.bytes(value))
+                .setValue(value.equals(FROM_INPUT) ? ByteString.readFrom(context.input()) : Text.bytes(value))
                 .setLease(parseLease())
                 .setPrevKv(previous)
                 .build();

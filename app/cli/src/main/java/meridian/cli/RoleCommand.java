@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.protocol.GrantPermissionRequest;
 import meridian.protocol.ListPermissionsRequest;
@@ -38,22 +37,11 @@ final class RoleCommand {
     private RoleCommand() {}
 
     @Command(
-            name = "list",
             description = "Shows the roles with their permissions.",
             footer = {"", "Examples:", "  meridian role list --user root"})
-    static final class ListRoles implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class ListRoles extends ClusterCommand implements Callable<Integer> {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        private final Screen screen;
-
-        ListRoles(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
 
         @Override
         public Integer call() {
@@ -130,56 +118,32 @@ final class RoleCommand {
     }
 
     @Command(
-            name = "add",
             description = "Adds a role without permissions.",
             footer = {"", "Examples:", "  meridian role add reader --user root"})
-    static final class Add implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Add extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "ROLE", description = "The new role.")
         private String role = "";
 
-        private final Screen screen;
-
-        Add(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts()
                     .roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build()));
             screen.print("Added " + role + ".");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a role and revokes it from all users.",
             footer = {"", "Examples:", "  meridian role delete reader --user root"})
-    static final class Delete implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Delete extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "ROLE", description = "The role.")
         private String role = "";
 
-        private final Screen screen;
-
-        Delete(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts()
                     .roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(role).build()));
             screen.print("Deleted " + role + ".");
-            return ExitCode.OK;
         }
     }
 
@@ -242,7 +206,6 @@ final class RoleCommand {
     }
 
     @Command(
-            name = "grant",
             description = "Grants a role permission to read, write or administer keys or other named resources.",
             footer = {
                 "",
@@ -252,10 +215,7 @@ final class RoleCommand {
                 "  meridian role grant analyst read orders- --prefix --on topic --user root",
                 "  meridian role grant archive read '' --prefix --on files --user root"
             })
-    static final class Grant implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Grant extends ClusterCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
         private String role = "";
 
@@ -268,19 +228,11 @@ final class RoleCommand {
         @Mixin
         private Names names = new Names();
 
-        private final Screen screen;
-
-        Grant(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(names.areKeys() ? this::grantKeys : this::grantOthers);
             screen.print("Granted " + action + " on " + names.kind + (names.prefix ? " with the prefix '" : " '") + name
                     + "' to role " + role + ".");
-            return ExitCode.OK;
         }
 
         private Object grantKeys(ClusterConnection session) {
@@ -308,13 +260,9 @@ final class RoleCommand {
     }
 
     @Command(
-            name = "revoke",
             description = "Revokes the permission for exactly this name or prefix.",
             footer = {"", "Examples:", "  meridian role revoke reader config/ --prefix --user root"})
-    static final class Revoke implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Revoke extends ClusterCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
         private String role = "";
 
@@ -324,18 +272,10 @@ final class RoleCommand {
         @Mixin
         private Names names = new Names();
 
-        private final Screen screen;
-
-        Revoke(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(names.areKeys() ? this::revokeKeys : this::revokeOthers);
             screen.print("Revoked from " + role + ".");
-            return ExitCode.OK;
         }
 
         private Object revokeKeys(ClusterConnection session) {

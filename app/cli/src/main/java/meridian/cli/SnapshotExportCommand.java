@@ -1,17 +1,13 @@
 package meridian.cli;
 
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import meridian.base.Disk;
 import meridian.cli.restore.SnapshotFile;
-import meridian.command.ExitCode;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "export",
         description = "Converts a snapshot file to an etcd snapshot.",
         footer = {
             "",
@@ -21,29 +17,20 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  meridian snapshot export backup.db etcd.db && etcdctl snapshot restore etcd.db"
         })
-final class SnapshotExportCommand implements Callable<Integer> {
+final class SnapshotExportCommand extends BaseCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The snapshot file.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "TARGET", description = "The file to write; it is replaced if it exists.")
     private Path target = Path.of("");
 
-    private final Screen screen;
-    private final Disk disk;
-
-    SnapshotExportCommand(Screen screen, Disk disk) {
-        this.screen = screen;
-        this.disk = disk;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         Path from = file.toAbsolutePath();
         if (!disk.exists(from)) {
             throw new Failure("There is no file " + from + ".");
         }
         new SnapshotFile(disk, from).exportForEtcd(target.toAbsolutePath());
         screen.print("Wrote " + target.toAbsolutePath() + " for `etcdctl snapshot restore`.");
-        return ExitCode.OK;
     }
 }

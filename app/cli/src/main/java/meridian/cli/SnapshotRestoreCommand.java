@@ -3,9 +3,7 @@ package meridian.cli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import meridian.base.Disk;
-import meridian.command.ExitCode;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import meridian.command.RestoreTarget;
 import picocli.CommandLine.Command;
@@ -13,7 +11,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "restore",
         description = "Restores the data folders of a new cluster from a snapshot file.",
         footer = {
             "",
@@ -26,27 +23,19 @@ import picocli.CommandLine.Parameters;
             "  meridian snapshot restore backup.db --nodes 1",
             "  meridian snapshot restore backup.db --config /etc/meridian/n1.yaml"
         })
-final class SnapshotRestoreCommand implements Callable<Integer> {
+final class SnapshotRestoreCommand extends BaseCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The snapshot file.")
     private Path file = Path.of("");
 
     @Mixin
-    private final RestoreTarget target;
-
-    private final Disk disk;
-
-    SnapshotRestoreCommand(RestoreTarget target, Disk disk) {
-        this.target = target;
-        this.disk = disk;
-    }
+    private final RestoreTarget target = context.restoreTarget();
 
     @Override
-    public Integer call() {
+    public void run() {
         Path archive = file.toAbsolutePath();
         if (!disk.exists(archive)) {
             throw new Failure("There is no file " + archive + ".");
         }
         target.restore(archive, List.of(), Map.of());
-        return ExitCode.OK;
     }
 }

@@ -6,19 +6,16 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.Callable;
 import meridian.base.Disk;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.store.rocks.SnapshotArchive;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "save",
         description = "Saves a snapshot of a node's state to a file and verifies it.",
         footer = {
             "",
@@ -26,24 +23,12 @@ import picocli.CommandLine.Parameters;
             "  meridian snapshot save backup.db",
             "  meridian snapshot save backup.db --output json"
         })
-final class SnapshotSaveCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class SnapshotSaveCommand extends ClusterCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file to write; it is replaced if it exists.")
     private Path file = Path.of("");
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
-
-    private final Screen screen;
-    private final Disk disk;
-
-    SnapshotSaveCommand(Remote remote, Screen screen, Disk disk) {
-        this.remote = remote;
-        this.screen = screen;
-        this.disk = disk;
-    }
 
     @Override
     public Integer call() {

@@ -2,13 +2,12 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import meridian.base.Disk;
 import meridian.cli.restore.SnapshotContent;
 import meridian.cli.restore.SnapshotFile;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import meridian.store.rocks.SnapshotArchive;
 import picocli.CommandLine.Command;
@@ -16,23 +15,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "status",
         description = "Verifies a snapshot file and prints a summary.",
         footer = {"", "Examples:", "  meridian snapshot status backup.db"})
-final class SnapshotStatusCommand implements Callable<Integer> {
+final class SnapshotStatusCommand extends BaseCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
     private Path file = Path.of("");
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
-
-    private final Screen screen;
-    private final Disk disk;
-
-    SnapshotStatusCommand(Screen screen, Disk disk) {
-        this.screen = screen;
-        this.disk = disk;
-    }
 
     @Override
     public Integer call() {

@@ -6,13 +6,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.protocol.CreateTokenRequest;
 import meridian.protocol.CreateTokenResponse;
 import meridian.protocol.ListTokensRequest;
@@ -21,7 +18,6 @@ import meridian.protocol.Token;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,7 +28,6 @@ final class TokenCommand {
     private TokenCommand() {}
 
     @Command(
-            name = "create",
             description =
                     "Creates an API token and shows it once. Users can create their own tokens, root those of any user.",
             footer = {
@@ -41,10 +36,7 @@ final class TokenCommand {
                 "  meridian token create --user anna --name ci",
                 "  meridian token create --for anna --ttl 7d --user root"
             })
-    static final class Create implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Create extends ClusterCommand implements Runnable {
         @Option(names = "--for", paramLabel = "NAME", description = "The token's user (default: yourself).")
         private @Nullable String owner;
 
@@ -61,15 +53,8 @@ final class TokenCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        private final Screen screen;
-
-        Create(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             CreateTokenRequest request = CreateTokenRequest.newBuilder()
                     .setUser(owner())
                     .setTitle(title)
@@ -86,7 +71,6 @@ final class TokenCommand {
                     screen.print(created.getSecret());
                 }
             }
-            return ExitCode.OK;
         }
 
         private String owner() {
@@ -108,7 +92,6 @@ final class TokenCommand {
     }
 
     @Command(
-            name = "list",
             description = "Lists tokens, without their secrets.",
             footer = {
                 "",
@@ -116,25 +99,15 @@ final class TokenCommand {
                 "  meridian token list --user root",
                 "  meridian token list --of anna --user anna"
             })
-    static final class ListTokens implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class ListTokens extends ClusterCommand implements Runnable {
         @Option(names = "--of", paramLabel = "NAME", description = "Only this user's tokens (default: all, for root).")
         private String owner = "";
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        private final Screen screen;
-
-        ListTokens(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             ListTokensRequest request =
                     ListTokensRequest.newBuilder().setUser(owner).build();
             List<Token> tokens =
@@ -157,34 +130,21 @@ final class TokenCommand {
                     screen.table(rows);
                 }
             }
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "revoke",
             description = "Revokes a token on all nodes immediately.",
             footer = {"", "Examples:", "  meridian token revoke 3f2a91c07d5e8b64 --user root"})
-    static final class Revoke implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Revoke extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "ID", description = "The token ID, as listed.")
         private String id = "";
 
-        private final Screen screen;
-
-        Revoke(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.access()
                     .revokeToken(RevokeTokenRequest.newBuilder().setId(id).build()));
             screen.print("Revoked " + id + ".");
-            return ExitCode.OK;
         }
     }
 

@@ -7,19 +7,14 @@ import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.List;
-import java.util.concurrent.Callable;
-import meridian.command.ExitCode;
+import meridian.command.ClusterCommand;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "txn",
         description =
                 "Runs a transaction: evaluates comparisons, then applies one of two lists of steps at one revision.",
         footer = {
@@ -32,10 +27,7 @@ import picocli.CommandLine.Option;
             "  meridian kv txn --if 'version(lock) = 0' --then 'put lock mine' --else 'get lock'",
             "  meridian kv txn --then 'put a 1' --then 'put b 2'"
         })
-final class TxnCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class TxnCommand extends ClusterCommand implements Runnable {
     @Option(names = "--if", paramLabel = "COMPARISON", description = "Comparisons; all must be true.")
     private List<String> comparisons = List.of();
 
@@ -48,15 +40,8 @@ final class TxnCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
-
-    TxnCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         TxnRequest request = TxnRequest.newBuilder()
                 .addAllCompare(comparisons.stream().map(TxnSyntax::comparison).toList())
                 .addAllSuccess(then.stream().map(TxnSyntax::step).toList())
@@ -67,7 +52,6 @@ final class TxnCommand implements Callable<Integer> {
             case json -> screen.json(json(response));
             case text -> print(response);
         }
-        return ExitCode.OK;
     }
 
     private void print(TxnResponse response) {

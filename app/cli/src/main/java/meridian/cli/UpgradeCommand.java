@@ -4,15 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import meridian.base.Version;
 import meridian.cli.local.StatusCommand;
+import meridian.command.BaseCommand;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.store.log.FeatureLevel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +21,6 @@ final class UpgradeCommand {
 
     /** Uses only the status page, which all versions have. */
     @Command(
-            name = "check",
             description = "Checks whether this machine's node can be restarted with this version now.",
             footer = {
                 "",
@@ -32,21 +29,14 @@ final class UpgradeCommand {
                 "Examples:",
                 "  meridian upgrade check --config /etc/meridian/meridian.yaml"
             })
-    static final class Check implements Callable<Integer> {
+    static final class Check extends BaseCommand implements Runnable {
         private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
 
         @Mixin
-        private final LocalNodes nodes;
-
-        private final Screen screen;
-
-        Check(LocalNodes nodes, Screen screen) {
-            this.nodes = nodes;
-            this.screen = screen;
-        }
+        private final LocalNodes nodes = context.localNodes();
 
         @Override
-        public Integer call() {
+        public void run() {
             List<String> all = new ArrayList<>();
             nodes.request("/status", RESPONSE_MAX).forEach((id, status) -> {
                 status.map(Check::blockers)
@@ -62,7 +52,6 @@ final class UpgradeCommand {
                 throw new Failure("Not now:\n  " + String.join("\n  ", all));
             }
             screen.print("Go ahead: one node at a time, the leader last.");
-            return ExitCode.OK;
         }
 
         static List<String> blockers(JsonNode status) {
@@ -88,27 +77,15 @@ final class UpgradeCommand {
     }
 
     @Command(
-            name = "finish",
             description = "Enables the new features of the version that all nodes run. Cannot be undone.",
             footer = {"", "Examples:", "  meridian upgrade finish"})
-    static final class Finish implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
-        private final Screen screen;
-
-        Finish(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
+    static final class Finish extends ClusterCommand implements Runnable {
         @Override
-        public Integer call() {
+        public void run() {
             screen.print("The cluster uses feature level "
                     + remote.with(ClusterConnection::finishUpgrade)
                             .path("featureLevel")
                             .asInt() + ".");
-            return ExitCode.OK;
         }
     }
 }

@@ -10,15 +10,13 @@ import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
 import meridian.command.PasswordSource;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,22 +25,11 @@ final class UserCommand {
     private UserCommand() {}
 
     @Command(
-            name = "list",
             description = "Shows the users with their roles.",
             footer = {"", "Examples:", "  meridian user list --user root"})
-    static final class ListUsers implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class ListUsers extends ClusterCommand implements Callable<Integer> {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        private final Screen screen;
-
-        ListUsers(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
 
         @Override
         public Integer call() {
@@ -76,159 +63,95 @@ final class UserCommand {
     }
 
     @Command(
-            name = "add",
             description = "Adds a user. The password is prompted for, or read from " + PasswordSource.NEW + ".",
             footer = {"", "Examples:", "  meridian user add anna --user root"})
-    static final class Add implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Add extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The new user.")
         private String name = "";
 
-        private final Screen screen;
-        private final PasswordSource passwords;
-
-        Add(Remote remote, Screen screen, PasswordSource passwords) {
-            this.remote = remote;
-            this.screen = screen;
-            this.passwords = passwords;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             AuthUserAddRequest request = AuthUserAddRequest.newBuilder()
                     .setName(name)
-                    .setPassword(passwords.fresh(name))
+                    .setPassword(context.passwords().fresh(name))
                     .build();
             remote.with(session -> session.accounts().userAdd(request));
             screen.print("Added " + name + ".");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "password",
             description = "Sets a user's password and invalidates the user's logins.",
             footer = {"", "Examples:", "  meridian user password anna --user root"})
-    static final class Password implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Password extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The user.")
         private String name = "";
 
-        private final Screen screen;
-        private final PasswordSource passwords;
-
-        Password(Remote remote, Screen screen, PasswordSource passwords) {
-            this.remote = remote;
-            this.screen = screen;
-            this.passwords = passwords;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             AuthUserChangePasswordRequest request = AuthUserChangePasswordRequest.newBuilder()
                     .setName(name)
-                    .setPassword(passwords.fresh(name))
+                    .setPassword(context.passwords().fresh(name))
                     .build();
             remote.with(session -> session.accounts().userChangePassword(request));
             screen.print(name + " has a new password.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a user.",
             footer = {"", "Examples:", "  meridian user delete anna --user root"})
-    static final class Delete implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Delete extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The user.")
         private String name = "";
 
-        private final Screen screen;
-
-        Delete(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts()
                     .userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build()));
             screen.print("Deleted " + name + ".");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "grant",
             description = "Grants a role to a user.",
             footer = {"", "Examples:", "  meridian user grant anna reader --user root"})
-    static final class Grant implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Grant extends ClusterCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
         private String name = "";
 
         @Parameters(index = "1", paramLabel = "ROLE", description = "The role; `root` has all permissions.")
         private String role = "";
 
-        private final Screen screen;
-
-        Grant(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts()
                     .userGrantRole(AuthUserGrantRoleRequest.newBuilder()
                             .setUser(name)
                             .setRole(role)
                             .build()));
             screen.print(name + " has the role " + role + ".");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "revoke",
             description = "Revokes a role from a user.",
             footer = {"", "Examples:", "  meridian user revoke anna reader --user root"})
-    static final class Revoke implements Callable<Integer> {
-        @Mixin
-        private final Remote remote;
-
+    static final class Revoke extends ClusterCommand implements Runnable {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
         private String name = "";
 
         @Parameters(index = "1", paramLabel = "ROLE", description = "The role.")
         private String role = "";
 
-        private final Screen screen;
-
-        Revoke(Remote remote, Screen screen) {
-            this.remote = remote;
-            this.screen = screen;
-        }
-
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.accounts()
                     .userRevokeRole(AuthUserRevokeRoleRequest.newBuilder()
                             .setName(name)
                             .setRole(role)
                             .build()));
             screen.print(name + " has the role " + role + " no more.");
-            return ExitCode.OK;
         }
     }
 }

@@ -1,26 +1,16 @@
 package meridian.cli;
 
-import java.util.concurrent.Callable;
 import meridian.base.Version;
-import meridian.command.ExitCode;
-import meridian.command.Screen;
+import meridian.command.BaseCommand;
 import picocli.CommandLine.Command;
 
 @Command(
-        name = "version",
         description = "Shows the versions of Meridian and Java.",
         footer = {"", "Examples:", "  meridian version"})
-final class VersionCommand implements Callable<Integer> {
-    private final Screen screen;
-
-    VersionCommand(Screen screen) {
-        this.screen = screen;
-    }
-
+final class VersionCommand extends BaseCommand implements Runnable {
     @Override
-    public Integer call() {
+    public void run() {
         screen.print("meridian " + Version.MERIDIAN + " (speaks the API of etcd " + Version.ETCD_API + "), Java "
                 + Runtime.version());
-        return ExitCode.OK;
     }
 }

@@ -10,11 +10,10 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "watch",
         description = "Watches keys for changes until interrupted.",
         footer = {
             "",
@@ -31,10 +29,7 @@ import picocli.CommandLine.Option;
             "  meridian kv watch users/ --prefix --prev-kv",
             "  meridian kv watch users/ --prefix --events 1      exit after one change"
         })
-final class WatchCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class WatchCommand extends ClusterCommand implements Callable<Integer> {
     @Mixin
     private KeySelection selection = new KeySelection();
 
@@ -49,13 +44,6 @@ final class WatchCommand implements Callable<Integer> {
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text, or json: one object per line.")
     private OutputFormat output = OutputFormat.text;
-
-    private final Screen screen;
-
-    WatchCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

@@ -1,7 +1,6 @@
 package meridian.console;
 
 import java.util.List;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.HelpTopic;
@@ -42,8 +41,8 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(CommandEntry.of("ui", () -> new UiCommand(context.localNodes(), context.screen())));
+    public List<CommandEntry> commands() {
+        return List.of(CommandEntry.of("ui", () -> new UiCommand()));
     }
 
     @Override

@@ -17,12 +17,12 @@ public record CommandEntry(String name, Supplier<Object> command, Supplier<List<
 
     /** A command that only groups others. */
     public static CommandEntry group(String name, String description, Supplier<List<CommandEntry>> below) {
-        return new CommandEntry(name, () -> Group.of(name, description), below);
+        return new CommandEntry(name, () -> Group.of(description), below);
     }
 
     /** Builds the command without its subcommands. */
-    public CommandLine build() {
-        Object built = command.get();
-        return built instanceof CommandLine line ? line : new CommandLine(built);
+    public CommandLine build(CommandContext context) {
+        Object built = ScopedValue.where(BaseCommand.CONTEXT, context).call(command::get);
+        return (built instanceof CommandLine line ? line : new CommandLine(built)).setCommandName(name);
     }
 }

@@ -23,9 +23,9 @@ final class Group implements Callable<Integer> {
                 "Missing subcommand: " + String.join(", ", self.getSubcommands().keySet()));
     }
 
-    static CommandLine of(String name, String description) {
+    static CommandLine of(String description) {
         CommandLine group = new CommandLine(new Group());
-        group.getCommandSpec().name(name).usageMessage().description(description);
+        group.getCommandSpec().usageMessage().description(description);
         return group;
     }
 }

@@ -3,7 +3,6 @@ package meridian.component;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.application.ResourceType;
@@ -64,7 +63,7 @@ public interface Component<C> {
     }
 
     /** Returns the commands that it adds to {@code meridian}. This runs for every command line, so it must only name them. */
-    default List<CommandEntry> commands(CommandContext context) {
+    default List<CommandEntry> commands() {
         return List.of();
     }
 

@@ -2,7 +2,6 @@ package meridian.spaces;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
@@ -49,8 +48,8 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(SpaceCommand.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(SpaceCommand.group());
     }
 
     @Override

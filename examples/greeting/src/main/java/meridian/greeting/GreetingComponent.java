@@ -2,7 +2,6 @@ package meridian.greeting;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.Component;
@@ -72,8 +71,8 @@ public final class GreetingComponent implements Component<PortConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(CommandEntry.of("greetings", () -> new TotalCommand(context.remote(), context.screen())));
+    public List<CommandEntry> commands() {
+        return List.of(CommandEntry.of("greetings", () -> new TotalCommand()));
     }
 
     @Override

@@ -6,7 +6,6 @@ import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
 import meridian.autoscale.command.TargetResource;
 import meridian.autoscale.process.Agent;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
@@ -57,8 +56,8 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(ScaleCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(ScaleCommands.group());
     }
 
     @Override

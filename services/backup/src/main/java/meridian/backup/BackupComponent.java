@@ -3,7 +3,6 @@ package meridian.backup;
 import java.util.List;
 import java.util.Optional;
 import meridian.backup.command.BackupCommands;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
@@ -35,8 +34,8 @@ public final class BackupComponent implements Component<BackupConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(BackupCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(BackupCommands.group());
     }
 
     @Override

@@ -13,7 +13,6 @@ import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.Persistence;
 import meridian.cache.persistence.CacheVerifier;
 import meridian.cache.persistence.PersistentCache;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
@@ -56,8 +55,8 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return CacheCommands.all(context);
+    public List<CommandEntry> commands() {
+        return CacheCommands.all();
     }
 
     @Override

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.access.Permission;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.AdminAuth;
@@ -54,8 +53,8 @@ public final class CoordinationComponent implements Component<CoordinationConfig
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return CoordinationCommands.all(context);
+    public List<CommandEntry> commands() {
+        return CoordinationCommands.all();
     }
 
     @Override

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.AccessControl;
@@ -131,8 +130,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return EdgeCommands.all(context);
+    public List<CommandEntry> commands() {
+        return EdgeCommands.all();
     }
 
     @Override

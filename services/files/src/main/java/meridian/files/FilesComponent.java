@@ -2,7 +2,6 @@ package meridian.files;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Buckets;
 import meridian.component.Chart;
@@ -88,7 +87,7 @@ public final class FilesComponent implements Component<FilesConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(FilesCommand.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(FilesCommand.group());
     }
 }

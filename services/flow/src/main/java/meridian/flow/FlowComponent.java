@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -86,8 +85,8 @@ public final class FlowComponent implements Component<FlowConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(FlowCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(FlowCommands.group());
     }
 
     /** These rows are newer than the checkpoints in the backup. {@link PipelineRestore} writes those that match. */

@@ -3,7 +3,6 @@ package meridian.kafka;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -47,8 +46,8 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return KafkaCommands.all(context);
+    public List<CommandEntry> commands() {
+        return KafkaCommands.all();
     }
 
     @Override

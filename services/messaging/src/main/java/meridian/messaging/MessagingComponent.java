@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -80,8 +79,8 @@ public final class MessagingComponent implements Component<MessagingConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(MessageCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(MessageCommands.group());
     }
 
     @Override

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.base.Address;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -87,8 +86,8 @@ public final class PostgresComponent implements Component<PostgresConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(SqlCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(SqlCommands.group());
     }
 
     /** Databases are not in a backup of the cluster. */

@@ -3,7 +3,6 @@ package meridian.query;
 import java.util.List;
 import java.util.Optional;
 import meridian.access.Permission;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
@@ -58,8 +57,8 @@ public final class QueryComponent implements Component<QueryConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(QueryCommands.entry(context), ModelCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(QueryCommands.entry(), ModelCommands.group());
     }
 
     @Override

@@ -2,7 +2,6 @@ package meridian.registry;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -79,8 +78,8 @@ public final class RegistryComponent implements Component<RegistryConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(ServiceCommands.group(context, RegistryConfig.PORT.usual()));
+    public List<CommandEntry> commands() {
+        return List.of(ServiceCommands.group(RegistryConfig.PORT.usual()));
     }
 
     @Override

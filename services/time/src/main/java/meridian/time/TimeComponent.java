@@ -13,7 +13,6 @@ import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -134,8 +133,8 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return TimeCommands.all(context);
+    public List<CommandEntry> commands() {
+        return TimeCommands.all();
     }
 
     @Override

@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.base.Address;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -78,8 +77,8 @@ public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
     }
 
     @Override
-    public List<CommandEntry> commands(CommandContext context) {
-        return List.of(ZkCommands.group(context));
+    public List<CommandEntry> commands() {
+        return List.of(ZkCommands.group());
     }
 
     /** Znodes are not in a backup. */

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -62,7 +61,7 @@ class ClusterCommandsTest {
         }
 
         @Override
-        public List<CommandEntry> commands(CommandContext context) {
+        public List<CommandEntry> commands() {
             return List.of(CommandEntry.of("fail", () -> this));
         }
 

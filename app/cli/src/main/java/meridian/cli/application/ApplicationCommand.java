@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.cli.ConfigProblems;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
@@ -20,8 +19,7 @@ import meridian.server.config.InvalidConfigException;
 abstract class ApplicationCommand extends RemoteCommand {
     final List<Component<?>> components;
 
-    ApplicationCommand(CommandContext context, List<Component<?>> components) {
-        super(context);
+    ApplicationCommand(List<Component<?>> components) {
         this.components = components;
     }
 

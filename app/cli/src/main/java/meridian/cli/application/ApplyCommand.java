@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.component.Formats;
@@ -16,7 +15,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "apply",
         description = "Creates or updates an application's resources from one file.",
         footer = {"", "Examples:", "  meridian apply shop.yaml", "  meridian apply shop.yaml --delete-data"})
 public final class ApplyCommand extends ApplicationCommand {
@@ -32,8 +30,8 @@ public final class ApplyCommand extends ApplicationCommand {
     @Option(names = "--dev", description = "Ignore the file's placement, for the node of `meridian dev`.")
     private boolean singleNode;
 
-    public ApplyCommand(CommandContext context, List<Component<?>> components) {
-        super(context, components);
+    public ApplyCommand(List<Component<?>> components) {
+        super(components);
     }
 
     @Override

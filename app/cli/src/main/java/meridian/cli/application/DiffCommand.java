@@ -3,14 +3,12 @@ package meridian.cli.application;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Text;
 import meridian.component.Component;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "diff",
         description = "Shows what `apply` would change.",
         footer = {"", "It prints nothing if the cluster matches the file.", "", "Examples:", "  meridian diff shop.yaml"
         })
@@ -18,8 +16,8 @@ public final class DiffCommand extends ApplicationCommand {
     @Parameters(paramLabel = "FILE", description = "The application file, or - for standard input.")
     private Path file = Path.of("");
 
-    public DiffCommand(CommandContext context, List<Component<?>> components) {
-        super(context, components);
+    public DiffCommand(List<Component<?>> components) {
+        super(components);
     }
 
     @Override

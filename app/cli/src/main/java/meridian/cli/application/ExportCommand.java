@@ -10,7 +10,6 @@ import java.util.stream.Stream;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.component.Component;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "export",
         description = "Prints an application's file from the state of the cluster.",
         footer = {
             "",
@@ -46,8 +44,8 @@ public final class ExportCommand extends ApplicationCommand {
     @Option(names = "--schema", description = "Print the JSON schema of application files instead.")
     private boolean schema;
 
-    public ExportCommand(CommandContext context, List<Component<?>> components) {
-        super(context, components);
+    public ExportCommand(List<Component<?>> components) {
+        super(components);
     }
 
     @Override

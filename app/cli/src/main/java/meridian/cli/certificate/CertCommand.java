@@ -1,12 +1,9 @@
 package meridian.cli.certificate;
 
 import java.util.List;
-import java.util.concurrent.Callable;
-import meridian.base.Disk;
 import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.Installation;
-import meridian.command.ExitCode;
-import meridian.command.Screen;
+import meridian.command.BaseCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,7 +14,6 @@ public final class CertCommand {
     private CertCommand() {}
 
     @Command(
-            name = "init",
             description = "Creates private CAs for a cluster, and certificates for its nodes and for root.",
             footer = {
                 "",
@@ -27,7 +23,7 @@ public final class CertCommand {
                 "  meridian cert init",
                 "  meridian cert init --nodes n1,n2,n3 --hosts 10.0.0.1,10.0.0.2,db.example.org"
             })
-    public static final class Init implements Callable<Integer> {
+    public static final class Init extends BaseCommand implements Runnable {
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();
 
@@ -47,31 +43,25 @@ public final class CertCommand {
         private List<String> hosts = List.of();
 
         private final Installation installation;
-        private final Screen screen;
-        private final Disk disk;
 
-        public Init(Installation installation, Screen screen, Disk disk) {
+        public Init(Installation installation) {
             this.installation = installation;
-            this.screen = screen;
-            this.disk = disk;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.create();
             nodes.forEach(id -> certificates.issueNode(id, hosts));
             screen.print("Created certificates for " + String.join(", ", nodes) + " and for root in "
                     + certificates.folder() + ". Read access to that folder grants root access.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "node",
             description = "Issues a certificate for an additional node.",
             footer = {"", "Examples:", "  meridian cert node n4 --hosts 10.0.0.4"})
-    public static final class Node implements Callable<Integer> {
+    public static final class Node extends BaseCommand implements Runnable {
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();
 
@@ -86,29 +76,23 @@ public final class CertCommand {
         private List<String> hosts = List.of();
 
         private final Installation installation;
-        private final Screen screen;
-        private final Disk disk;
 
-        public Node(Installation installation, Screen screen, Disk disk) {
+        public Node(Installation installation) {
             this.installation = installation;
-            this.screen = screen;
-            this.disk = disk;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.issueNode(id, hosts);
             screen.print("Created " + certificates.certificate(id) + " and its key.");
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "client",
             description = "Issues a client certificate that authenticates as the user of that name.",
             footer = {"", "Examples:", "  meridian cert client anna"})
-    public static final class Client implements Callable<Integer> {
+    public static final class Client extends BaseCommand implements Runnable {
         @Mixin
         private ClusterOptions cluster = new ClusterOptions();
 
@@ -116,21 +100,16 @@ public final class CertCommand {
         private String name = "";
 
         private final Installation installation;
-        private final Screen screen;
-        private final Disk disk;
 
-        public Client(Installation installation, Screen screen, Disk disk) {
+        public Client(Installation installation) {
             this.installation = installation;
-            this.screen = screen;
-            this.disk = disk;
         }
 
         @Override
-        public Integer call() {
+        public void run() {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.issueClient(name);
             screen.print("Created " + certificates.certificate(Certificates.clientFile(name)) + " and its key.");
-            return ExitCode.OK;
         }
     }
 }

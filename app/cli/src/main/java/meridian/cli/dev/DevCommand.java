@@ -20,12 +20,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
-import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.cli.ConfigProblems;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.OwnerSecret;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import meridian.command.Screen;
 import meridian.component.ClientProtocol;
@@ -43,7 +43,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "dev",
         description = "Runs one node in the foreground, for development and tests.",
         footer = {
             "",
@@ -56,7 +55,7 @@ import picocli.CommandLine.Parameters;
             "  meridian dev --port 0 -- npm test",
             "  meridian dev --only kafka,s3 --topic orders:3 --bucket photos"
         })
-public final class DevCommand implements Callable<Integer> {
+public final class DevCommand extends BaseCommand implements Callable<Integer> {
     private static final String LOOPBACK = "127.0.0.1";
     private static final String ADMIN = "console";
     private static final int CLIENT_PORT = 2379;
@@ -116,22 +115,16 @@ public final class DevCommand implements Callable<Integer> {
     private final Installation installation;
     private final List<Component<?>> components;
     private final Function<String, Optional<String>> environment;
-    private final Screen screen;
-    private final Disk disk;
 
-    private DevCommand(
-            Installation installation, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
+    private DevCommand(Installation installation, Function<String, Optional<String>> environment) {
         this.installation = installation;
         this.components = installation.components();
         this.environment = name -> environment.apply(name).filter(value -> !value.isEmpty());
-        this.screen = screen;
-        this.disk = disk;
     }
 
     /** With the options that the protocols declare. */
-    public static CommandLine create(
-            Installation installation, Function<String, Optional<String>> environment, Screen screen, Disk disk) {
-        DevCommand dev = new DevCommand(installation, environment, screen, disk);
+    public static CommandLine create(Installation installation, Function<String, Optional<String>> environment) {
+        DevCommand dev = new DevCommand(installation, environment);
         CommandLine line = new CommandLine(dev);
         dev.protocols().flatMap(protocol -> protocol.devOptions().stream()).forEach(option -> {
             OptionSpec spec = OptionSpec.builder("--" + option.name())

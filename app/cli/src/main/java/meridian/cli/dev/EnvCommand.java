@@ -6,26 +6,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import meridian.base.Address;
 import meridian.cli.application.RoleResource;
+import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.application.ApplicationApi;
 import meridian.protocol.CreateTokenRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "env",
         description = "Prints addresses and credentials as the clients' environment variables.",
         footer = {
             "",
@@ -36,10 +32,7 @@ import picocli.CommandLine.Option;
             "  eval \"$(meridian env)\"",
             "  meridian env --user anna --output dotenv > .env"
         })
-public final class EnvCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+public final class EnvCommand extends ClusterCommand implements Runnable {
     @Option(names = "--output", paramLabel = "FORMAT", description = "shell, dotenv or json (default: shell).")
     private EnvFormat output = EnvFormat.shell;
 
@@ -57,18 +50,13 @@ public final class EnvCommand implements Callable<Integer> {
     private @Nullable String application;
 
     private final List<Component<?>> components;
-    private final PasswordSource passwords;
-    private final Screen screen;
 
-    public EnvCommand(List<Component<?>> components, Remote remote, PasswordSource passwords, Screen screen) {
+    public EnvCommand(List<Component<?>> components) {
         this.components = components;
-        this.remote = remote;
-        this.passwords = passwords;
-        this.screen = screen;
     }
 
     @Override
-    public Integer call() {
+    public void run() {
         List<JsonNode> statuses = remote.localStatuses();
         List<Address> endpoints = remote.reachableEndpoints();
         Optional<ClientProtocol.Login> login = application == null ? login() : loginOf(application);
@@ -88,7 +76,6 @@ public final class EnvCommand implements Callable<Integer> {
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         screen.print(output.format(variables));
-        return ExitCode.OK;
     }
 
     /** What the local nodes report, which leaves out disabled components; on other machines the usual ports. */
@@ -106,7 +93,7 @@ public final class EnvCommand implements Callable<Integer> {
     }
 
     private Optional<ClientProtocol.Login> login() {
-        Optional<String> token = passwords.token();
+        Optional<String> token = context.passwords().token();
         if (token.isPresent() && remote.user().isEmpty()) {
             throw new Failure("Name the user of " + PasswordSource.TOKEN + " with --user NAME.");
         }

@@ -18,27 +18,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.base.Disk;
 import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Certificates;
 import meridian.cli.local.MemberChanges;
+import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.NodeConfig;
 import meridian.server.Json;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "invite",
         description = "Prints a single-use token for `meridian join`, and waits for the new node.",
         footer = {
             "",
@@ -47,11 +43,8 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  meridian member invite n4 --pki pki --hosts 10.0.0.4 --region us --zone us-1"
         })
-public final class InviteCommand implements Callable<Integer> {
+public final class InviteCommand extends ClusterCommand implements Callable<Integer> {
     private static final int PORT = 2382;
-
-    @Mixin
-    private final Remote remote;
 
     @Parameters(paramLabel = "ID", description = "The new node's id.")
     private String id = "";
@@ -91,14 +84,9 @@ public final class InviteCommand implements Callable<Integer> {
     private String ttl = "15m";
 
     private final List<Component<?>> components;
-    private final Screen screen;
-    private final Disk disk;
 
-    public InviteCommand(Remote remote, List<Component<?>> components, Screen screen, Disk disk) {
-        this.remote = remote;
+    public InviteCommand(List<Component<?>> components) {
         this.components = components;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

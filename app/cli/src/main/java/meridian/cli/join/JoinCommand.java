@@ -9,13 +9,12 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
-import meridian.base.Disk;
 import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Authority;
 import meridian.cli.certificate.Certificates;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.ConfigGuide;
 import meridian.node.DataFolder;
@@ -27,10 +26,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "join",
         description = "Gets a new node's certificate and configuration with a token.",
         footer = {"", "Examples:", "  meridian join TOKEN"})
-public final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand extends BaseCommand implements Callable<Integer> {
     static final Path CONFIG_DEFAULT = Path.of("/etc/meridian/meridian.yaml");
 
     @Parameters(paramLabel = "TOKEN", description = "From `meridian member invite`.")
@@ -43,13 +41,9 @@ public final class JoinCommand implements Callable<Integer> {
     private Path file = CONFIG_DEFAULT;
 
     private final List<Component<?>> components;
-    private final Screen screen;
-    private final Disk disk;
 
-    public JoinCommand(List<Component<?>> components, Screen screen, Disk disk) {
+    public JoinCommand(List<Component<?>> components) {
         this.components = components;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

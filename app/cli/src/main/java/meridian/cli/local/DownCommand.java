@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import meridian.base.Disk;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
@@ -16,10 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(
-        name = "down",
         description = "Stops this machine's nodes and keeps their data.",
         footer = {"", "Examples:", "  meridian down", "  meridian down --data /tmp/trial"})
-public final class DownCommand implements Callable<Integer> {
+public final class DownCommand extends BaseCommand implements Callable<Integer> {
     /** Added to the node's own graceful shutdown timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
@@ -29,13 +28,9 @@ public final class DownCommand implements Callable<Integer> {
     private ClusterOptions cluster = new ClusterOptions();
 
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
-    public DownCommand(Installation installation, Screen screen, Disk disk) {
+    public DownCommand(Installation installation) {
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

@@ -3,18 +3,17 @@ package meridian.cli.local;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.base.Disk;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
-import meridian.command.Screen;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Simulates a region failure with local nodes. */
-public abstract class RegionCommand implements Callable<Integer> {
+public abstract class RegionCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
 
     @Mixin
@@ -24,13 +23,9 @@ public abstract class RegionCommand implements Callable<Integer> {
     private String region = "";
 
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
-    private RegionCommand(Installation installation, Screen screen, Disk disk) {
+    private RegionCommand(Installation installation) {
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     /** Returns a description of the region's new state. */
@@ -75,12 +70,11 @@ public abstract class RegionCommand implements Callable<Integer> {
 
     /** {@code region cut}. */
     @Command(
-            name = "cut",
             description = "Simulates a network partition between a region of the local cluster and the others.",
             footer = {"", "Examples:", "  meridian region cut us"})
     public static final class Cut extends RegionCommand {
-        public Cut(Installation installation, Screen screen, Disk disk) {
-            super(installation, screen, disk);
+        public Cut(Installation installation) {
+            super(installation);
         }
 
         @Override
@@ -92,12 +86,11 @@ public abstract class RegionCommand implements Callable<Integer> {
 
     /** {@code region heal}. */
     @Command(
-            name = "heal",
             description = "Reconnects a region that was cut off.",
             footer = {"", "Examples:", "  meridian region heal us"})
     public static final class Heal extends RegionCommand {
-        public Heal(Installation installation, Screen screen, Disk disk) {
-            super(installation, screen, disk);
+        public Heal(Installation installation) {
+            super(installation);
         }
 
         @Override
@@ -109,12 +102,11 @@ public abstract class RegionCommand implements Callable<Integer> {
 
     /** {@code region stop}. */
     @Command(
-            name = "stop",
             description = "Kills the nodes of one region of the local cluster.",
             footer = {"", "Examples:", "  meridian region stop us"})
     public static final class Stop extends RegionCommand {
-        public Stop(Installation installation, Screen screen, Disk disk) {
-            super(installation, screen, disk);
+        public Stop(Installation installation) {
+            super(installation);
         }
 
         @Override

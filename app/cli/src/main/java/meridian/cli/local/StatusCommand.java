@@ -16,14 +16,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.component.ComponentStatus;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
@@ -31,7 +30,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "status",
         description = "Shows the status of all cluster members, local or remote.",
         footer = {
             "",
@@ -43,7 +41,7 @@ import picocli.CommandLine.Option;
             "  meridian status --wait 120",
             "  meridian status --output json"
         })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -64,16 +62,12 @@ public final class StatusCommand implements Callable<Integer> {
     private OutputFormat output = OutputFormat.text;
 
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
     /** @param cluster a part of {@code remote} */
-    public StatusCommand(Remote remote, ClusterOptions cluster, Installation installation, Screen screen, Disk disk) {
+    public StatusCommand(Remote remote, ClusterOptions cluster, Installation installation) {
         this.remote = remote;
         this.cluster = cluster;
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

@@ -7,12 +7,11 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
-import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "up",
         description = "Starts a cluster on this machine and waits until it is ready.",
         footer = {
             "",
@@ -43,7 +41,7 @@ import picocli.CommandLine.Option;
             "  meridian up --config /etc/meridian.yaml --foreground",
             "                                     the node that the file describes, as this process"
         })
-public final class UpCommand implements Callable<Integer> {
+public final class UpCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -78,14 +76,10 @@ public final class UpCommand implements Callable<Integer> {
 
     private final Supplier<Remote> remotes;
     private final Installation installation;
-    private final Screen screen;
-    private final Disk disk;
 
-    public UpCommand(Installation installation, Screen screen, Disk disk, Supplier<Remote> remotes) {
+    public UpCommand(Installation installation, Supplier<Remote> remotes) {
         this.remotes = remotes;
         this.installation = installation;
-        this.screen = screen;
-        this.disk = disk;
     }
 
     @Override

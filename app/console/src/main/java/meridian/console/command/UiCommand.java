@@ -5,37 +5,27 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import meridian.command.ExitCode;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "ui",
         description = "Opens the web console of a local node.",
         footer = {"", "Examples:", "  meridian ui", "  meridian ui --no-open      only print the URL"})
-public final class UiCommand implements Callable<Integer> {
+public final class UiCommand extends BaseCommand implements Runnable {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
     @Mixin
-    private final LocalNodes nodes;
+    private final LocalNodes nodes = context.localNodes();
 
     @Option(names = "--no-open", description = "Print the URL without opening a browser.")
     private boolean isOnlyPrinted;
 
-    private final Screen screen;
-
-    public UiCommand(LocalNodes nodes, Screen screen) {
-        this.nodes = nodes;
-        this.screen = screen;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         String address = nodes.request("/status", RESPONSE_MAX).entrySet().stream()
                 .flatMap(node -> node.getValue().stream().flatMap(status -> address(node, status).stream()))
                 .findFirst()
@@ -44,7 +34,6 @@ public final class UiCommand implements Callable<Integer> {
         if (!isOnlyPrinted && !open(address)) {
             screen.remark("No browser could be opened.");
         }
-        return ExitCode.OK;
     }
 
     private static Optional<String> address(Map.Entry<String, Optional<JsonNode>> node, JsonNode status) {

@@ -1,7 +1,6 @@
 package meridian.spaces.command;
 
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.protocol.SetReadLeasesRequest;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "alter",
         description = "Changes a space's settings while it is in use.",
         footer = {
             "",
@@ -24,10 +22,6 @@ final class AlterCommand extends SpaceCommand {
 
     @Option(names = "--read-leases", negatable = true, description = READ_LEASES)
     private @Nullable Boolean readLeases;
-
-    AlterCommand(CommandContext context) {
-        super(context);
-    }
 
     @Override
     protected void run(ClusterConnection cluster) {

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SpaceStatus;
 import meridian.spaces.SpaceHealthText;
@@ -15,7 +14,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "move",
         description = "Moves the leader and voters of a space or a shard to another home region, while it is in use.",
         footer = {
             "",
@@ -39,10 +37,6 @@ final class MoveCommand extends SpaceCommand {
 
     @Option(names = "--shard-of", paramLabel = "KEY", description = "Move only the shard that has this key.")
     private String key = "";
-
-    MoveCommand(CommandContext context) {
-        super(context);
-    }
 
     private static String describe(String home) {
         return home.isEmpty() ? " has no home now." : " moves to " + home + ".";

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import meridian.base.Machine;
 import meridian.cluster.VoterPlacement;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -47,22 +46,18 @@ public abstract class SpaceCommand extends RemoteCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
 
-    SpaceCommand(CommandContext context) {
-        super(context);
-    }
-
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "space",
                 "Manages spaces: key placement and survival goals.",
                 () -> List.of(
-                        CommandEntry.of("create", () -> new Create(context)),
-                        CommandEntry.of("list", () -> new ListSpaces(context)),
-                        CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("split", () -> new SplitCommand(context)),
-                        CommandEntry.of("move", () -> new MoveCommand(context)),
-                        CommandEntry.of("alter", () -> new AlterCommand(context)),
-                        CommandEntry.of("delete", () -> new Delete(context))));
+                        CommandEntry.of("create", () -> new Create()),
+                        CommandEntry.of("list", () -> new ListSpaces()),
+                        CommandEntry.of("show", () -> new Show()),
+                        CommandEntry.of("split", () -> new SplitCommand()),
+                        CommandEntry.of("move", () -> new MoveCommand()),
+                        CommandEntry.of("alter", () -> new AlterCommand()),
+                        CommandEntry.of("delete", () -> new Delete())));
     }
 
     /** Shows what is pending until nothing is. */
@@ -171,7 +166,6 @@ public abstract class SpaceCommand extends RemoteCommand {
     }
 
     @Command(
-            name = "create",
             description = "Creates a keyspace with its own replication group.",
             footer = {
                 "",
@@ -223,10 +217,6 @@ public abstract class SpaceCommand extends RemoteCommand {
 
         @Option(names = "--read-leases", description = READ_LEASES)
         private boolean readLeases;
-
-        Create(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -280,16 +270,11 @@ public abstract class SpaceCommand extends RemoteCommand {
     }
 
     @Command(
-            name = "list",
             description = "Lists the spaces and their current fault tolerance.",
             footer = {"", "Examples:", "  meridian space list"})
     static final class ListSpaces extends SpaceCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListSpaces(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -301,16 +286,11 @@ public abstract class SpaceCommand extends RemoteCommand {
     }
 
     @Command(
-            name = "show",
             description = "Shows a space's shards or each node's role in it, and the write cost in a Paxos space.",
             footer = {"", "Examples:", "  meridian space show carts"})
     static final class Show extends SpaceCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
         private String name = "";
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -364,16 +344,11 @@ public abstract class SpaceCommand extends RemoteCommand {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a space with all its keys.",
             footer = {"", "Examples:", "  meridian space delete orders"})
     static final class Delete extends SpaceCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
         private String name = "";
-
-        Delete(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -385,16 +360,11 @@ public abstract class SpaceCommand extends RemoteCommand {
 
     /** {@code region list}. */
     @Command(
-            name = "list",
             description = "Lists the regions and the impact of losing each.",
             footer = {"", "Examples:", "  meridian region list"})
     public static final class ListRegions extends SpaceCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        public ListRegions(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.util.Optional;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.protocol.ShardStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SplitShardRequest;
@@ -14,7 +13,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "split",
         description = "Splits a shard in two, while it is in use.",
         footer = {"", "Examples:", "  meridian space split events --at 2027/", "  meridian space split events"})
 final class SplitCommand extends SpaceCommand {
@@ -29,10 +27,6 @@ final class SplitCommand extends SpaceCommand {
 
     /** How many there were when the split was accepted; 0 before. */
     private int shards;
-
-    SplitCommand(CommandContext context) {
-        super(context);
-    }
 
     @Override
     protected void run(ClusterConnection cluster) {

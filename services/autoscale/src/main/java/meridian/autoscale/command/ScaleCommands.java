@@ -6,13 +6,12 @@ import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
+import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.RemoteCommand;
-import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.component.Formats;
 import meridian.component.application.ApplicationApi;
@@ -28,39 +27,31 @@ import picocli.CommandLine.Parameters;
 public final class ScaleCommands {
     private ScaleCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "scale",
                 "Scales workloads with their load.",
                 () -> List.of(
-                        CommandEntry.of("apply", () -> new Apply(context)),
-                        CommandEntry.of("list", () -> new ListAll(context)),
-                        CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("logs", () -> new Logs(context)),
-                        CommandEntry.of("set", () -> new SetSize(context)),
-                        CommandEntry.of("pause", () -> new Pause(context)),
-                        CommandEntry.of("resume", () -> new Resume(context)),
-                        CommandEntry.of("delete", () -> new Delete(context)),
-                        CommandEntry.of("simulate", () -> new SimulateCommand(context)),
-                        CommandEntry.of("schema", () -> new Schema(context.screen()))));
+                        CommandEntry.of("apply", () -> new Apply()),
+                        CommandEntry.of("list", () -> new ListAll()),
+                        CommandEntry.of("show", () -> new Show()),
+                        CommandEntry.of("logs", () -> new Logs()),
+                        CommandEntry.of("set", () -> new SetSize()),
+                        CommandEntry.of("pause", () -> new Pause()),
+                        CommandEntry.of("resume", () -> new Resume()),
+                        CommandEntry.of("delete", () -> new Delete()),
+                        CommandEntry.of("simulate", () -> new SimulateCommand()),
+                        CommandEntry.of("schema", () -> new Schema())));
     }
 
     private abstract static class Named extends RemoteCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The target.")
         String name = "";
-
-        Named(CommandContext context) {
-            super(context);
-        }
     }
 
     private abstract static class Regional extends Named {
         @Option(names = "--region", paramLabel = "REGION", description = "Only in this region (default: all).")
         private @Nullable String region;
-
-        Regional(CommandContext context) {
-            super(context);
-        }
 
         ScaleApi.Selection selection() {
             return new ScaleApi.Selection(name, region);
@@ -68,7 +59,6 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "apply",
             description = "Creates or updates a target.",
             footer = {
                 "",
@@ -82,10 +72,6 @@ public final class ScaleCommands {
 
         @Mixin
         private final PlacementOptions placement = new PlacementOptions();
-
-        Apply(CommandContext context) {
-            super(context);
-        }
 
         private String placed(ClusterConnection cluster, String text) {
             try {
@@ -118,16 +104,11 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "list",
             description = "Lists the targets, with a line for each region.",
             footer = {"", "Examples:", "  meridian scale list"})
     private static final class ListAll extends RemoteCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListAll(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -140,7 +121,6 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "show",
             description = "Shows a target's signals, instances and last decisions.",
             footer = {"", "Examples:", "  meridian scale show shop", "  meridian scale show shop --file > shop.yaml"})
     private static final class Show extends Regional {
@@ -152,10 +132,6 @@ public final class ScaleCommands {
 
         @Option(names = "--file", description = "Print the file that was applied.")
         private boolean file;
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -173,16 +149,11 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "logs",
             description = "Prints the newest output of a target's processes.",
             footer = {"", "Examples:", "  meridian scale logs shop --lines 20"})
     private static final class Logs extends Named {
         @Option(names = "--lines", paramLabel = "N", description = "At most this many (default: 200).")
         private int lines = 200;
-
-        Logs(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -193,16 +164,11 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "set",
             description = "Sets a target's size, and pauses its autoscaling.",
             footer = {"", "Examples:", "  meridian scale set shop 5 --region eu"})
     private static final class SetSize extends Regional {
         @Parameters(index = "1", paramLabel = "SIZE", description = "From the target's min to its max.")
         private int size;
-
-        SetSize(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -213,14 +179,9 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "pause",
             description = "Keeps a target at its current size. Failed instances are still replaced.",
             footer = {"", "Examples:", "  meridian scale pause shop"})
     private static final class Pause extends Regional {
-        Pause(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             ScaleApi.PAUSE.send(cluster, selection());
@@ -229,14 +190,9 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "resume",
             description = "Resumes a target's autoscaling.",
             footer = {"", "Examples:", "  meridian scale resume shop"})
     private static final class Resume extends Regional {
-        Resume(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             ScaleApi.RESUME.send(cluster, selection());
@@ -245,14 +201,9 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a target. Its processes are stopped; other workloads keep their size.",
             footer = {"", "Examples:", "  meridian scale delete shop"})
     private static final class Delete extends Named {
-        Delete(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             ScaleApi.DELETE.send(cluster, name);
@@ -261,10 +212,9 @@ public final class ScaleCommands {
     }
 
     @Command(
-            name = "schema",
             description = "Prints the JSON schema of target files.",
             footer = {"", "Examples:", "  meridian scale schema > target.schema.json"})
-    private record Schema(Screen screen) implements Runnable {
+    private static final class Schema extends BaseCommand implements Runnable {
         @Override
         public void run() {
             screen.json(Target.schema());

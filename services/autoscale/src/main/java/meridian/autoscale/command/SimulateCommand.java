@@ -18,7 +18,7 @@ import meridian.autoscale.simulation.Trace;
 import meridian.autoscale.spec.Target;
 import meridian.base.Amount;
 import meridian.base.Bytes;
-import meridian.command.CommandContext;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -27,7 +27,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "simulate",
         description = "Replays a load curve against a target's policy, and draws the result. It needs no cluster.",
         footer = {
             "",
@@ -38,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "  meridian scale simulate shop.yaml --trace load.csv",
             "  meridian scale simulate shop.yaml --trace load.csv --capacity 80 --start-time 45s"
         })
-final class SimulateCommand implements Runnable {
+final class SimulateCommand extends BaseCommand implements Runnable {
     private static final double UTILIZATION = 0.7;
 
     @Parameters(paramLabel = "FILE", description = "The target file.")
@@ -78,17 +77,11 @@ final class SimulateCommand implements Runnable {
     @Option(names = "--svg", paramLabel = "FILE", description = "Where to write the picture (default: NAME.svg).")
     private @Nullable Path picture;
 
-    private final CommandContext context;
-
     static final class Time implements CommandLine.ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
             return Amount.duration(text);
         }
-    }
-
-    SimulateCommand(CommandContext context) {
-        this.context = context;
     }
 
     @Override
@@ -100,25 +93,21 @@ final class SimulateCommand implements Runnable {
         int first = sizeFor(trace.points().firstEntry().getValue(), simulation, policy);
         int peak = sizeFor(trace.peak(), simulation, policy);
         Simulation.Outcome scaled = simulation.run(new SimulatedController(simulation, target), first, 1);
-        context.screen()
-                .table(
-                        "FLEET REQUESTS OVER-TARGET INSTANCE-MINUTES CHANGES",
-                        Stream.of(
-                                row("autoscaled", scaled),
-                                row("fixed at " + peak, simulation.run(_ -> peak, peak, 1))));
+        screen.table(
+                "FLEET REQUESTS OVER-TARGET INSTANCE-MINUTES CHANGES",
+                Stream.of(row("autoscaled", scaled), row("fixed at " + peak, simulation.run(_ -> peak, peak, 1))));
 
         Path path = Objects.requireNonNullElse(picture, Path.of(target.name() + ".svg"));
         String title = target.name() + ": " + Math.round(scaled.instanceMinutes()) + " instance-minutes, "
                 + late(scaled) + " of the requests over " + latencyTarget.toMillis() + " ms";
         try {
-            context.disk()
-                    .replace(
-                            path.toAbsolutePath(),
-                            Bytes.utf8(Picture.of(title, simulation, scaled)).array());
+            disk.replace(
+                    path.toAbsolutePath(),
+                    Bytes.utf8(Picture.of(title, simulation, scaled)).array());
         } catch (UncheckedIOException e) {
             throw new Failure("Failed to write " + path + ".", e);
         }
-        context.screen().print("Wrote " + path + ".");
+        screen.print("Wrote " + path + ".");
     }
 
     private static int sizeFor(double load, Simulation simulation, Policy policy) {
@@ -150,7 +139,7 @@ final class SimulateCommand implements Runnable {
 
     private <T> T parse(Path path, Function<String, T> parser) {
         try {
-            return parser.apply(Bytes.wrap(context.disk().read(path)).toUtf8());
+            return parser.apply(Bytes.wrap(disk.read(path)).toUtf8());
         } catch (UncheckedIOException e) {
             throw new Failure("Failed to read " + path + ".", e);
         } catch (IllegalArgumentException e) {

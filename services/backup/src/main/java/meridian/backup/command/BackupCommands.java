@@ -8,7 +8,6 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.backup.BackupApi;
 import meridian.backup.Task;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -25,23 +24,19 @@ import picocli.CommandLine.Parameters;
 public abstract class BackupCommands extends RemoteCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    private BackupCommands(CommandContext context) {
-        super(context);
-    }
-
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "backup",
                 "Creates, inspects and restores backups.",
                 () -> List.of(
-                        CommandEntry.of("now", () -> new Now(context)),
-                        CommandEntry.of("status", () -> new ShowStatus(context)),
-                        CommandEntry.of("cancel", () -> new Cancel(context)),
-                        CommandEntry.of("list", () -> new LocationCommand.ListBackups(context)),
-                        CommandEntry.of("show", () -> new LocationCommand.Show(context)),
-                        CommandEntry.of("verify", () -> new LocationCommand.Verify(context)),
-                        CommandEntry.of("restore", () -> new RestoreCommand(context)),
-                        CommandEntry.of("restore-item", () -> new RestoreItem(context))));
+                        CommandEntry.of("now", () -> new Now()),
+                        CommandEntry.of("status", () -> new ShowStatus()),
+                        CommandEntry.of("cancel", () -> new Cancel()),
+                        CommandEntry.of("list", () -> new LocationCommand.ListBackups()),
+                        CommandEntry.of("show", () -> new LocationCommand.Show()),
+                        CommandEntry.of("verify", () -> new LocationCommand.Verify()),
+                        CommandEntry.of("restore", () -> new RestoreCommand()),
+                        CommandEntry.of("restore-item", () -> new RestoreItem())));
     }
 
     /** Shows the task's progress, and throws if it fails. */
@@ -87,16 +82,11 @@ public abstract class BackupCommands extends RemoteCommand {
     }
 
     @Command(
-            name = "now",
             description = "Creates a backup at a node's backup.to, and prints its name.",
             footer = {"", "Examples:", "  meridian backup now"})
     static final class Now extends BackupCommands {
         @Option(names = "--full", description = "Uploads everything again, as after damage to earlier backups.")
         private boolean full;
-
-        Now(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -108,14 +98,9 @@ public abstract class BackupCommands extends RemoteCommand {
     }
 
     @Command(
-            name = "status",
             description = "Shows the last good backup, and the progress or error of a backup or restore.",
             footer = {"", "Examples:", "  meridian backup status"})
     static final class ShowStatus extends BackupCommands {
-        ShowStatus(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             BackupApi.Status status = BackupApi.STATUS.send(cluster, true);
@@ -138,7 +123,6 @@ public abstract class BackupCommands extends RemoteCommand {
     }
 
     @Command(
-            name = "cancel",
             description = "Stops the running backup or restore.",
             footer = {
                 "",
@@ -148,10 +132,6 @@ public abstract class BackupCommands extends RemoteCommand {
                 "  meridian backup cancel"
             })
     static final class Cancel extends BackupCommands {
-        Cancel(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             BackupApi.CANCEL.send(cluster, true);
@@ -160,7 +140,6 @@ public abstract class BackupCommands extends RemoteCommand {
     }
 
     @Command(
-            name = "restore-item",
             description = "Restores one item from a node's backup.to into the running cluster.",
             footer = {"", "Examples:", "  meridian backup restore-item topic orders --as orders-yesterday"})
     static final class RestoreItem extends BackupCommands {
@@ -181,10 +160,6 @@ public abstract class BackupCommands extends RemoteCommand {
 
         @Option(names = "--name", paramLabel = "NAME", description = LocationCommand.WHICH)
         private String backup = "";
-
-        RestoreItem(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

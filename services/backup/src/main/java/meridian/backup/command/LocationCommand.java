@@ -12,14 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.backup.repository.Backup;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
-import meridian.base.Disk;
 import meridian.base.Encryption;
-import meridian.command.CommandContext;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
-import meridian.command.Screen;
 import meridian.component.Formats;
 import meridian.s3.SigV4;
 import meridian.s3.StorageLocation;
@@ -33,7 +31,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Commands that read backups directly from their storage, without a cluster. */
-abstract class LocationCommand implements Callable<Integer> {
+abstract class LocationCommand extends BaseCommand implements Callable<Integer> {
     static final String WHICH = "The backup (default: the newest complete one).";
 
     @Parameters(index = "0", paramLabel = "LOCATION", description = "A folder, or https://HOST/BUCKET/PREFIX.")
@@ -50,14 +48,6 @@ abstract class LocationCommand implements Callable<Integer> {
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the trusted CA certificates.")
     private @Nullable Path authorities;
-
-    final Screen screen;
-    final Disk disk;
-
-    LocationCommand(CommandContext context) {
-        this.screen = context.screen();
-        this.disk = context.disk();
-    }
 
     /** The options that select and open one backup. */
     static final class Selection {
@@ -122,14 +112,9 @@ abstract class LocationCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "list",
             description = "Lists the complete backups, oldest first.",
             footer = {"", "Examples:", "  meridian backup list /var/backups/meridian"})
     static final class ListBackups extends LocationCommand {
-        ListBackups(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void run(Repository locked) {
             for (Backup each : locked.all()) {
@@ -143,7 +128,6 @@ abstract class LocationCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "show",
             description = "Shows what a backup contains, and as of when.",
             footer = {"", "Examples:", "  meridian backup show /var/backups/meridian"})
     static final class Show extends LocationCommand {
@@ -152,10 +136,6 @@ abstract class LocationCommand implements Callable<Integer> {
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run(Repository locked) {
@@ -189,16 +169,11 @@ abstract class LocationCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "verify",
             description = "Reads a whole backup and checks its checksums.",
             footer = {"", "Examples:", "  meridian backup verify /var/backups/meridian"})
     static final class Verify extends LocationCommand {
         @Mixin
         private Selection selection = new Selection();
-
-        Verify(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run(Repository locked) {

@@ -9,7 +9,6 @@ import meridian.backup.repository.Backup;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
 import meridian.base.Encryption;
-import meridian.command.CommandContext;
 import meridian.command.RestoreTarget;
 import meridian.component.Formats;
 import meridian.component.PendingRestore;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "restore",
         description = "Restores a new cluster from a backup.",
         footer = {
             "",
@@ -54,12 +52,7 @@ final class RestoreCommand extends LocationCommand {
     private boolean encrypt;
 
     @Mixin
-    private final RestoreTarget target;
-
-    RestoreCommand(CommandContext context) {
-        super(context);
-        this.target = context.restoreTarget();
-    }
+    private final RestoreTarget target = context.restoreTarget();
 
     @Override
     void run(Repository locked) {

@@ -1,21 +1,14 @@
 package meridian.cache.cli;
 
 import java.util.concurrent.Callable;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
-import meridian.command.Screen;
 import picocli.CommandLine.Mixin;
 
 /** Base class of the cache's CLI commands. */
-abstract class CacheCommand implements Callable<Integer> {
+abstract class CacheCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
-    private final CacheOptions options;
-
-    final Screen screen;
-
-    CacheCommand(CacheOptions options, Screen screen) {
-        this.options = options;
-        this.screen = screen;
-    }
+    private final CacheOptions options = new CacheOptions(context.remote(), context.passwords());
 
     @Override
     public final Integer call() {

@@ -17,10 +17,8 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.PasswordSource;
 import meridian.command.ProgressBar;
 import meridian.command.Text;
 import meridian.component.Formats;
@@ -31,7 +29,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "import",
         description =
                 "Copies the keys of a running Redis or Valkey, with their TTLs. Keys of the same name are replaced.",
         footer = {
@@ -62,14 +59,8 @@ final class ImportCommand extends CacheCommand {
             description = "PEM file with the CA certificates of the source.")
     private @Nullable Path authorities;
 
-    private final PasswordSource passwords;
     private long copied;
     private long failed;
-
-    ImportCommand(CacheOptions options, CommandContext context) {
-        super(options, context.screen());
-        this.passwords = context.passwords();
-    }
 
     @Override
     void run(RespClient cache) {
@@ -138,7 +129,9 @@ final class ImportCommand extends CacheCommand {
 
     private void logIn(RespClient source, URI url) {
         String[] login = Objects.requireNonNullElse(url.getUserInfo(), "").split(":", 2);
-        (login.length > 1 ? Optional.of(login[1]) : passwords.environment().apply("REDISCLI_AUTH"))
+        (login.length > 1
+                        ? Optional.of(login[1])
+                        : context.passwords().environment().apply("REDISCLI_AUTH"))
                 .map(ImportCommand::bytes)
                 .ifPresent(password -> checked(
                         login[0].isEmpty()

@@ -3,7 +3,6 @@ package meridian.cache.cli;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -11,21 +10,12 @@ import picocli.CommandLine.Parameters;
 
 /** Reads or changes some keys. */
 abstract class KeyCommand extends CacheCommand {
-    private KeyCommand(CacheOptions options, Screen screen) {
-        super(options, screen);
-    }
-
     @Command(
-            name = "get",
             description = "Prints the string at a key.",
             footer = {"", "Examples:", "  meridian cache get greeting"})
     static final class Get extends KeyCommand {
         @Parameters(paramLabel = "KEY", description = "The key.")
         private String key = "";
-
-        Get(CacheOptions options, Screen screen) {
-            super(options, screen);
-        }
 
         @Override
         void run(RespClient cache) {
@@ -38,7 +28,6 @@ abstract class KeyCommand extends CacheCommand {
     }
 
     @Command(
-            name = "set",
             description = "Sets a key to a string.",
             footer = {"", "Examples:", "  meridian cache set greeting hello --seconds 60"})
     static final class Set extends KeyCommand {
@@ -50,10 +39,6 @@ abstract class KeyCommand extends CacheCommand {
 
         @Option(names = "--seconds", paramLabel = "N", description = "Its TTL in seconds (default: none).")
         private @Nullable Long seconds;
-
-        Set(CacheOptions options, Screen screen) {
-            super(options, screen);
-        }
 
         @Override
         void run(RespClient cache) {
@@ -67,16 +52,11 @@ abstract class KeyCommand extends CacheCommand {
     }
 
     @Command(
-            name = "del",
             description = "Deletes keys of any type.",
             footer = {"", "Examples:", "  meridian cache del greeting cart:17"})
     static final class Delete extends KeyCommand {
         @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys.")
         private List<String> keys = List.of();
-
-        Delete(CacheOptions options, Screen screen) {
-            super(options, screen);
-        }
 
         @Override
         void run(RespClient cache) {

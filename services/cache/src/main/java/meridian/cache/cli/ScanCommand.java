@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -26,10 +25,6 @@ abstract class ScanCommand extends CacheCommand {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     OutputFormat output = OutputFormat.text;
 
-    private ScanCommand(CacheOptions options, Screen screen) {
-        super(options, screen);
-    }
-
     /** @param use gets keys as they are in replies */
     final void walk(RespClient cache, Consumer<List<String>> use) {
         String cursor = "0";
@@ -42,14 +37,9 @@ abstract class ScanCommand extends CacheCommand {
     }
 
     @Command(
-            name = "scan",
             description = "Lists keys. One that is added or deleted meanwhile may or may not be listed.",
             footer = {"", "Examples:", "  meridian cache scan 'cart:*'"})
     static final class Scan extends ScanCommand {
-        Scan(CacheOptions options, Screen screen) {
-            super(options, screen);
-        }
-
         @Override
         void run(RespClient cache) {
             ObjectNode root = Json.object();
@@ -79,8 +69,7 @@ abstract class ScanCommand extends CacheCommand {
         private record Found(String key, long metric) {}
 
         /** @param question the command that is sent with each key appended */
-        Most(CacheOptions options, Screen screen, String title, List<String> question) {
-            super(options, screen);
+        Most(String title, List<String> question) {
             this.title = title;
             this.question = question;
         }
@@ -133,22 +122,20 @@ abstract class ScanCommand extends CacheCommand {
     }
 
     @Command(
-            name = "top",
             description = "Shows the keys that use the most memory.",
             footer = {"", "Examples:", "  meridian cache top --count 20"})
     static final class Top extends Most {
-        Top(CacheOptions options, Screen screen) {
-            super(options, screen, "bytes", List.of("memory", "usage"));
+        Top() {
+            super("bytes", List.of("memory", "usage"));
         }
     }
 
     @Command(
-            name = "hot",
             description = "Shows the most frequently used keys. Frequencies are estimates, and saturate at 15.",
             footer = {"", "Examples:", "  meridian cache hot 'session:*'"})
     static final class Hot extends Most {
-        Hot(CacheOptions options, Screen screen) {
-            super(options, screen, "uses", List.of("object", "freq"));
+        Hot() {
+            super("uses", List.of("object", "freq"));
         }
     }
 }

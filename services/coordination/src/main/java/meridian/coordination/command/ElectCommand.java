@@ -8,9 +8,8 @@ import io.etcd.jetcd.api.LeaderRequest;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,7 +20,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "elect",
         description = "Campaigns in an election and leads until stopped, or observes the leader.",
         footer = {
             "",
@@ -32,10 +30,7 @@ import picocli.CommandLine.Spec;
             "  meridian elect scheduler node-a",
             "  meridian elect --listen scheduler"
         })
-final class ElectCommand implements Callable<Integer> {
-    @Mixin
-    private final Remote remote;
-
+final class ElectCommand extends ClusterCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The election's name.")
     private String name = "";
 
@@ -50,13 +45,6 @@ final class ElectCommand implements Callable<Integer> {
 
     @Spec
     private @Nullable CommandSpec spec;
-
-    private final Screen screen;
-
-    ElectCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

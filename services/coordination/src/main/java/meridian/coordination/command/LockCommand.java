@@ -5,14 +5,12 @@ import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.command.Remote;
-import meridian.command.Screen;
+import meridian.command.ClusterCommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "lock",
         description = "Runs a command while it holds a lock.",
         footer = {
             "",
@@ -25,11 +23,8 @@ import picocli.CommandLine.Parameters;
             "  meridian lock nightly -- ./backup.sh",
             "  meridian lock nightly --ttl 30 -- sh -c 'echo my fence is $MERIDIAN_FENCE'"
         })
-final class LockCommand implements Callable<Integer> {
+final class LockCommand extends ClusterCommand implements Callable<Integer> {
     private static final String KEY = "MERIDIAN_LOCK_KEY";
-
-    @Mixin
-    private final Remote remote;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The lock's name.")
     private String name = "";
@@ -39,13 +34,6 @@ final class LockCommand implements Callable<Integer> {
 
     @Mixin
     private TimeToLive timeToLive = new TimeToLive();
-
-    private final Screen screen;
-
-    LockCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

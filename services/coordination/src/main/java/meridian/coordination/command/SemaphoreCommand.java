@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.protocol.AcquireRequest;
 import meridian.protocol.GetPermitsRequest;
 import meridian.protocol.GetPermitsResponse;
@@ -23,7 +22,6 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 @Command(
-        name = "semaphore",
         description = "Runs a command while it holds permits of a semaphore, or shows and sets the number of permits.",
         footer = {
             "",
@@ -40,14 +38,11 @@ import picocli.CommandLine.Spec;
             "  meridian semaphore render --output json",
             "  meridian semaphore render --set 8"
         })
-final class SemaphoreCommand implements Callable<Integer> {
+final class SemaphoreCommand extends ClusterCommand implements Callable<Integer> {
     private static final String KEY = "MERIDIAN_PERMIT_KEY";
 
     /** The lease's only attempt, so that a retry gets the permits once. */
     private static final long ATTEMPT = 1;
-
-    @Mixin
-    private final Remote remote;
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The semaphore's name.")
     private String name = "";
@@ -79,13 +74,6 @@ final class SemaphoreCommand implements Callable<Integer> {
 
     @Spec
     private @Nullable CommandSpec spec;
-
-    private final Screen screen;
-
-    SemaphoreCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

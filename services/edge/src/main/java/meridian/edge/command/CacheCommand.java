@@ -12,25 +12,21 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import meridian.command.CommandContext;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.PasswordSource;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.component.Formats;
 import meridian.edge.CacheOperations;
 import meridian.server.HttpCall;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands for the cache: of all nodes of a cluster, or of a standalone gateway. */
-abstract class CacheCommand implements Callable<Integer> {
+abstract class CacheCommand extends ClusterCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
 
     @Option(
@@ -42,26 +38,15 @@ abstract class CacheCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     OutputFormat output = OutputFormat.text;
 
-    @Mixin
-    private final Remote remote;
-
-    final Screen screen;
-    private final PasswordSource passwords;
-
-    private CacheCommand(CommandContext context) {
-        this.remote = context.remote();
-        this.screen = context.screen();
-        this.passwords = context.passwords();
-    }
-
     /** @param direct the request to an admin listener, from its URL */
     final JsonNode run(String operation, JsonNode request, Function<String, HttpCall> direct) {
         if (admin == null) {
             return remote.with(connection -> connection.run(operation, request));
         }
         try {
-            HttpCall.Response response =
-                    direct.apply("http://" + admin).bearer(passwords.token()).open(Optional.empty());
+            HttpCall.Response response = direct.apply("http://" + admin)
+                    .bearer(context.passwords().token())
+                    .open(Optional.empty());
             JsonNode body = Json.read(response.bytes());
             if (!response.isSuccess()) {
                 throw new Failure(body.path("error").asText());
@@ -82,7 +67,6 @@ abstract class CacheCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "purge",
             description = "Removes stored responses from the caches of all regions.",
             footer = {
                 "",
@@ -115,10 +99,6 @@ abstract class CacheCommand implements Callable<Integer> {
 
         @Option(names = "--soft", description = "Only marks the responses stale, so that they are revalidated.")
         private boolean soft;
-
-        Purge(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -153,16 +133,11 @@ abstract class CacheCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "cached",
             description = "Shows whether a URL is stored in each cache, and if not, why.",
             footer = {"", "Examples:", "  meridian edge cached https://example.org/products/17"})
     static final class Cached extends CacheCommand {
         @Parameters(index = "0", paramLabel = "URL", description = "The URL.")
         private String url = "";
-
-        Cached(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {

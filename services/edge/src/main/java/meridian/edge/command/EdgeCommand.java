@@ -5,13 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.command.BaseCommand;
 import meridian.command.CommandContext;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.PasswordSource;
-import meridian.command.Screen;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayFile;
 import meridian.edge.guard.PasswordHash;
@@ -25,7 +23,6 @@ final class EdgeCommand {
     private EdgeCommand() {}
 
     @Command(
-            name = "run",
             description = "Runs a standalone gateway, without a node.",
             footer = {
                 "",
@@ -35,7 +32,7 @@ final class EdgeCommand {
                 "Examples:",
                 "  meridian edge run --config edge.yaml"
             })
-    static final class Run implements Callable<Integer> {
+    static final class Run extends BaseCommand implements Callable<Integer> {
         @Option(
                 names = "--config",
                 paramLabel = "FILE",
@@ -50,36 +47,20 @@ final class EdgeCommand {
                 defaultValue = "30")
         private int drainSeconds;
 
-        private final CommandContext context;
-
-        Run(CommandContext context) {
-            this.context = context;
-        }
-
         @Override
         public Integer call() {
             try (CommandContext.Closing _ = context.showLog()) {
-                return new GatewayProcess(file.toAbsolutePath(), Duration.ofSeconds(drainSeconds), context.screen())
-                        .run();
+                return new GatewayProcess(file.toAbsolutePath(), Duration.ofSeconds(drainSeconds), screen).run();
             }
         }
     }
 
     @Command(
-            name = "check",
             description = "Validates a gateway's configuration and prints all errors.",
             footer = {"", "Examples:", "  meridian edge check edge.yaml"})
-    static final class Check implements Callable<Integer> {
+    static final class Check extends BaseCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
         private Path file = Path.of("");
-
-        private final Screen screen;
-        private final Disk disk;
-
-        Check(Screen screen, Disk disk) {
-            this.screen = screen;
-            this.disk = disk;
-        }
 
         @Override
         public Integer call() {
@@ -98,26 +79,17 @@ final class EdgeCommand {
     }
 
     @Command(
-            name = "schema",
             description = "Prints the JSON schema of a gateway's configuration, for editors.",
             footer = {"", "Examples:", "  meridian edge schema > edge.schema.json"})
-    static final class Schema implements Callable<Integer> {
-        private final Screen screen;
-
-        Schema(Screen screen) {
-            this.screen = screen;
-        }
-
+    static final class Schema extends BaseCommand implements Runnable {
         @Override
-        public Integer call() {
+        public void run() {
             ObjectNode schema = Description.of(GatewayConfig::read, "Meridian gateway configuration");
             screen.json(schema);
-            return ExitCode.OK;
         }
     }
 
     @Command(
-            name = "password",
             description = "Prints a user's line for the guard.basic.users file.",
             footer = {
                 "",
@@ -126,17 +98,9 @@ final class EdgeCommand {
                 "Examples:",
                 "  meridian edge password anna"
             })
-    static final class Password implements Callable<Integer> {
+    static final class Password extends BaseCommand implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user's name.")
         private String name = "";
-
-        private final Screen screen;
-        private final PasswordSource passwords;
-
-        Password(Screen screen, PasswordSource passwords) {
-            this.screen = screen;
-            this.passwords = passwords;
-        }
 
         @Override
         public Integer call() {
@@ -144,7 +108,7 @@ final class EdgeCommand {
                 throw new Failure(
                         "'" + name + "' cannot be a user's name: it needs letters, without colons and spaces.");
             }
-            screen.print(name + ":" + PasswordHash.of(passwords.fresh(name), Machine.randomness()));
+            screen.print(name + ":" + PasswordHash.of(context.passwords().fresh(name), Machine.randomness()));
             return ExitCode.OK;
         }
     }

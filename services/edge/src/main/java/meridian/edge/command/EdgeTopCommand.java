@@ -9,18 +9,16 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.base.Ticker;
-import meridian.command.CommandContext;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
 import meridian.command.OutputFormat;
 import meridian.command.PasswordSource;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "top",
         description = "Shows live traffic of a local gateway, by route and by endpoint.",
         footer = {
             "",
@@ -31,7 +29,7 @@ import picocli.CommandLine.Option;
             "  meridian edge top",
             "  meridian edge top --every 10 --count 6 --output json"
         })
-final class EdgeTopCommand implements Callable<Integer> {
+final class EdgeTopCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
     private static final String CLEAR = "\033[H\033[2J";
 
@@ -58,14 +56,7 @@ final class EdgeTopCommand implements Callable<Integer> {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
-    private final PasswordSource passwords;
     private final Ticker ticker = Machine.ticker();
-
-    EdgeTopCommand(CommandContext context) {
-        this.screen = context.screen();
-        this.passwords = context.passwords();
-    }
 
     @Override
     public Integer call() throws InterruptedException {
@@ -93,7 +84,7 @@ final class EdgeTopCommand implements Callable<Integer> {
     }
 
     private GatewaySample poll(Address address) {
-        return HttpJson.getAs(passwords.token(), "http://" + address + "/status", RESPONSE_MAX)
+        return HttpJson.getAs(context.passwords().token(), "http://" + address + "/status", RESPONSE_MAX)
                 .map(status -> GatewaySample.of(status, ticker.nanos()))
                 .orElseThrow(() ->
                         new Failure("No gateway responds at " + address + ". Does one run, with admin: \"" + address

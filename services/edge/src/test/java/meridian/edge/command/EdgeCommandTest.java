@@ -6,8 +6,15 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Optional;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
+import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
+import meridian.command.Remote;
+import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -34,6 +41,31 @@ class EdgeCommandTest {
     private CommandLine password() {
         Screen screen = new Screen(new PrintWriter(out, true), new PrintWriter(out, true));
         PasswordSource passwords = new PasswordSource(_ -> Optional.of("secret"), InputStream.nullInputStream());
-        return new CommandLine(new EdgeCommand.Password(screen, passwords)).setErr(screen.err());
+        return CommandEntry.of("password", EdgeCommand.Password::new)
+                .build(new Context(screen, passwords, Machine.disk(), InputStream.nullInputStream()))
+                .setErr(screen.err());
+    }
+
+    private record Context(Screen screen, PasswordSource passwords, Disk disk, InputStream input)
+            implements CommandContext {
+        @Override
+        public Remote remote() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public LocalNodes localNodes() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public RestoreTarget restoreTarget() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Closing showLog() {
+            throw new UnsupportedOperationException();
+        }
     }
 }

@@ -10,11 +10,10 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.command.ApiCall;
-import meridian.command.CommandContext;
+import meridian.command.BaseCommand;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.application.PlacementOptions;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
@@ -27,7 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Buckets and objects from the command line. */
-public abstract class FilesCommand implements Callable<Integer> {
+public abstract class FilesCommand extends BaseCommand implements Callable<Integer> {
     /** The user of the connection; empty while access control is off. */
     public static final ApiCall<Boolean, String> CURRENT_USER =
             new ApiCall<>("files", "current-user", Boolean.class, String.class);
@@ -35,31 +34,22 @@ public abstract class FilesCommand implements Callable<Integer> {
     private static final String SCHEME = "s3://";
 
     @Mixin
-    final FilesOptions options;
+    final FilesOptions options = new FilesOptions(context);
 
-    final Screen screen;
-    final Disk disk;
-
-    private FilesCommand(CommandContext context) {
-        options = new FilesOptions(context);
-        screen = context.screen();
-        disk = context.disk();
-    }
-
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "files",
                 "Manages S3 buckets and objects.",
                 () -> List.of(
-                        CommandEntry.of("mb", () -> new MakeBucket(context)),
-                        CommandEntry.of("ls", () -> new Show(context)),
-                        CommandEntry.of("cp", () -> new Copy(context)),
-                        CommandEntry.of("sync", () -> new Sync(context)),
-                        CommandEntry.of("rm", () -> new Remove(context)),
-                        CommandEntry.of("share", () -> new Share(context)),
-                        CommandEntry.of("key", () -> new Key(context)),
-                        CommandEntry.of("quota", () -> new Quota(context)),
-                        CommandEntry.of("repair", () -> new Repair(context))));
+                        CommandEntry.of("mb", () -> new MakeBucket()),
+                        CommandEntry.of("ls", () -> new Show()),
+                        CommandEntry.of("cp", () -> new Copy()),
+                        CommandEntry.of("sync", () -> new Sync()),
+                        CommandEntry.of("rm", () -> new Remove()),
+                        CommandEntry.of("share", () -> new Share()),
+                        CommandEntry.of("key", () -> new Key()),
+                        CommandEntry.of("quota", () -> new Quota()),
+                        CommandEntry.of("repair", () -> new Repair())));
     }
 
     abstract void run();
@@ -114,7 +104,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "mb",
             description = "Creates a bucket.",
             footer = {
                 "",
@@ -128,10 +117,6 @@ public abstract class FilesCommand implements Callable<Integer> {
 
         @Mixin
         private final PlacementOptions placement = new PlacementOptions();
-
-        MakeBucket(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -147,16 +132,11 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "ls",
             description = "Lists buckets, or the objects in one.",
             footer = {"", "Examples:", "  meridian files ls", "  meridian files ls s3://photos/2026/"})
     static final class Show extends FilesCommand {
         @Parameters(paramLabel = "URL", arity = "0..1", description = "s3://BUCKET/PREFIX.")
         private String url = "";
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -187,7 +167,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "cp",
             description = "Uploads or downloads a file.",
             footer = {
                 "",
@@ -201,10 +180,6 @@ public abstract class FilesCommand implements Callable<Integer> {
 
         @Parameters(paramLabel = "TO", index = "1", description = "The destination.")
         private String to = "";
-
-        Copy(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -230,7 +205,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "sync",
             description = "Copies new and changed files from or to a folder. Deletes nothing.",
             footer = {"", "Examples:", "  meridian files sync site s3://www"})
     static final class Sync extends FilesCommand {
@@ -239,10 +213,6 @@ public abstract class FilesCommand implements Callable<Integer> {
 
         @Parameters(paramLabel = "TO", index = "1", description = "The destination.")
         private String to = "";
-
-        Sync(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -258,7 +228,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "rm",
             description = "Deletes an object, a folder, or an empty bucket.",
             footer = {
                 "",
@@ -273,10 +242,6 @@ public abstract class FilesCommand implements Callable<Integer> {
         @Option(names = "--recursive", description = "Delete all objects under the prefix.")
         private boolean recursive;
 
-        Remove(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void run() {
             options.with(s3 -> (recursive
@@ -290,7 +255,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "share",
             description = "Prints a presigned URL for downloading an object.",
             footer = {"", "Examples:", "  meridian files share s3://photos/cat.jpg --hours 24"})
     static final class Share extends FilesCommand {
@@ -299,10 +263,6 @@ public abstract class FilesCommand implements Callable<Integer> {
 
         @Option(names = "--hours", paramLabel = "N", description = "Hours until it expires, 1 to 168 (default: 1).")
         private int hours = 1;
-
-        Share(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -315,15 +275,9 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "key",
             description = "Prints an access key for S3 clients. It is a token: `meridian token` lists and revokes it.",
             footer = {"", "Examples:", "  meridian files key --user anna"})
     static final class Key extends FilesCommand {
-
-        Key(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void run() {
             S3Client s3 = options.lasting(Duration.ZERO);
@@ -333,7 +287,6 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "quota",
             description = "Sets a bucket's size quota.",
             footer = {"", "Examples:", "  meridian files quota s3://photos --mib 10240"})
     static final class Quota extends FilesCommand {
@@ -342,10 +295,6 @@ public abstract class FilesCommand implements Callable<Integer> {
 
         @Option(names = "--mib", paramLabel = "N", required = true, description = "0 for no limit.")
         private int mebibytes;
-
-        Quota(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run() {
@@ -358,15 +307,9 @@ public abstract class FilesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "repair",
             description = "Verifies all chunks on every node, and restores missing or damaged ones.",
             footer = {"", "Examples:", "  meridian files repair"})
     static final class Repair extends FilesCommand {
-
-        Repair(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void run() {
             options.with(s3 -> {

@@ -3,7 +3,6 @@ package meridian.flow.command;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.flow.FlowApi;
 import picocli.CommandLine.Command;
@@ -14,18 +13,17 @@ import picocli.CommandLine.Parameters;
 final class ConnectionCommands {
     private ConnectionCommands() {}
 
-    static CommandEntry group(CommandContext context) {
+    static CommandEntry group() {
         return CommandEntry.group(
                 "connection",
                 "Manages the databases and HTTP APIs that pipelines use.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new Put(context)),
-                        CommandEntry.of("list", () -> new ListAll(context)),
-                        CommandEntry.of("delete", () -> new Delete(context))));
+                        CommandEntry.of("set", () -> new Put()),
+                        CommandEntry.of("list", () -> new ListAll()),
+                        CommandEntry.of("delete", () -> new Delete())));
     }
 
     @Command(
-            name = "set",
             description = "Creates or changes a connection.",
             footer = {
                 "",
@@ -48,10 +46,6 @@ final class ConnectionCommands {
         @Option(names = "--header", paramLabel = "NAME", description = "The HTTP header whose value is the secret.")
         private String header = "";
 
-        Put(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             String secret = url.startsWith("http") && header.isEmpty()
@@ -63,14 +57,9 @@ final class ConnectionCommands {
     }
 
     @Command(
-            name = "list",
             description = "Lists the connections, without their secrets.",
             footer = {"", "Examples:", "  meridian flow connection list"})
     private static final class ListAll extends FlowCommand {
-        ListAll(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             screen.table(
@@ -81,16 +70,11 @@ final class ConnectionCommands {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a connection that no pipeline uses.",
             footer = {"", "Examples:", "  meridian flow connection delete shop"})
     private static final class Delete extends FlowCommand {
         @Parameters(paramLabel = "NAME", description = "The connection.")
         private String name = "";
-
-        Delete(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
@@ -18,10 +17,6 @@ abstract class FlowCommand extends RemoteCommand {
     private static final Duration PLANNING_TIMEOUT = Duration.ofMinutes(5);
 
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
-
-    FlowCommand(CommandContext context) {
-        super(context);
-    }
 
     static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request) {
         boolean plans = request instanceof FlowApi.Deploy

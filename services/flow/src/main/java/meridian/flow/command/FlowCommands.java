@@ -4,11 +4,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.application.Declaration;
 import meridian.component.application.PlacementOptions;
 import meridian.flow.FlowApi;
@@ -23,45 +22,36 @@ import picocli.CommandLine.Parameters;
 public final class FlowCommands {
     private FlowCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "flow",
                 "Runs data pipelines.",
                 () -> List.of(
-                        CommandEntry.of("check", () -> new Check(context)),
-                        CommandEntry.of("preview", () -> new Preview(context)),
-                        CommandEntry.of("run", () -> new Run(context)),
-                        CommandEntry.of("list", () -> new PipelineCommands.ListAll(context)),
-                        CommandEntry.of("status", () -> new PipelineCommands.Status(context)),
-                        CommandEntry.of("logs", () -> new PipelineCommands.Logs(context)),
-                        CommandEntry.of("versions", () -> new PipelineCommands.Versions(context)),
-                        CommandEntry.of("pause", () -> new PipelineCommands.Pause(context)),
-                        CommandEntry.of("resume", () -> new PipelineCommands.Resume(context)),
-                        CommandEntry.of("replay", () -> new PipelineCommands.Replay(context)),
-                        CommandEntry.of("stop", () -> new PipelineCommands.Stop(context)),
-                        CommandEntry.of("delete", () -> new PipelineCommands.Delete(context)),
-                        CommandEntry.of("schema", () -> new Schema(context.screen())),
-                        ConnectionCommands.group(context)));
+                        CommandEntry.of("check", () -> new Check()),
+                        CommandEntry.of("preview", () -> new Preview()),
+                        CommandEntry.of("run", () -> new Run()),
+                        CommandEntry.of("list", () -> new PipelineCommands.ListAll()),
+                        CommandEntry.of("status", () -> new PipelineCommands.Status()),
+                        CommandEntry.of("logs", () -> new PipelineCommands.Logs()),
+                        CommandEntry.of("versions", () -> new PipelineCommands.Versions()),
+                        CommandEntry.of("pause", () -> new PipelineCommands.Pause()),
+                        CommandEntry.of("resume", () -> new PipelineCommands.Resume()),
+                        CommandEntry.of("replay", () -> new PipelineCommands.Replay()),
+                        CommandEntry.of("stop", () -> new PipelineCommands.Stop()),
+                        CommandEntry.of("delete", () -> new PipelineCommands.Delete()),
+                        CommandEntry.of("schema", () -> new Schema()),
+                        ConnectionCommands.group()));
     }
 
     private abstract static class FileCommand extends FlowCommand {
         @Parameters(paramLabel = "FILE", description = "The pipeline file, or - for standard input.")
         Path file = Path.of("");
-
-        FileCommand(CommandContext context) {
-            super(context);
-        }
     }
 
     @Command(
-            name = "check",
             description = "Checks a pipeline file, and whether it keeps the running version's state.",
             footer = {"", "Examples:", "  meridian flow check sales.yaml"})
     private static final class Check extends FileCommand {
-        Check(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             FlowApi.Checked checked = send(cluster, FlowApi.CHECK, new FlowApi.Deploy(read(file), "", false, false));
@@ -72,7 +62,6 @@ public final class FlowCommands {
     }
 
     @Command(
-            name = "preview",
             description = "Shows a pipeline's results for the first records, and writes nothing.",
             footer = {"", "Examples:", "  meridian flow preview sales.yaml --sample clicks=clicks.json"})
     private static final class Preview extends FileCommand {
@@ -84,10 +73,6 @@ public final class FlowCommands {
                 paramLabel = "SOURCE=FILE",
                 description = "Read a source from a file with one JSON object per line.")
         private Map<String, Path> files = new HashMap<>();
-
-        Preview(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -110,7 +95,6 @@ public final class FlowCommands {
     }
 
     @Command(
-            name = "run",
             description = "Deploys a pipeline, or a new version of it.",
             footer = {
                 "",
@@ -136,10 +120,6 @@ public final class FlowCommands {
 
         @Mixin
         private final PlacementOptions placement = new PlacementOptions();
-
-        Run(CommandContext context) {
-            super(context);
-        }
 
         private String placed(String text) {
             if (placement.survival().isPresent()) {
@@ -167,10 +147,9 @@ public final class FlowCommands {
     }
 
     @Command(
-            name = "schema",
             description = "Prints the JSON schema of pipeline files.",
             footer = {"", "Examples:", "  meridian flow schema > pipeline.schema.json"})
-    private record Schema(Screen screen) implements Runnable {
+    private static final class Schema extends BaseCommand implements Runnable {
         @Override
         public void run() {
             screen.json(PipelineFile.schema());

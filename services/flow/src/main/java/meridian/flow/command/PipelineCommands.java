@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.Text;
@@ -23,19 +22,11 @@ final class PipelineCommands {
     abstract static class Named extends FlowCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The pipeline.")
         String name = "";
-
-        Named(CommandContext context) {
-            super(context);
-        }
     }
 
     abstract static class Change extends Named {
         @Mixin
         private final FlowCommand.Wait wait = new FlowCommand.Wait();
-
-        Change(CommandContext context) {
-            super(context);
-        }
 
         <Q> void change(ClusterConnection cluster, ApiCall<Q, Boolean> call, Q request) {
             send(cluster, call, request);
@@ -44,16 +35,11 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "list",
             description = "Lists the pipelines.",
             footer = {"", "Examples:", "  meridian flow list"})
     static final class ListAll extends FlowCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListAll(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -77,16 +63,11 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "status",
             description = "Shows a pipeline's state, rates, lag, rejects and errors.",
             footer = {"", "Examples:", "  meridian flow status sales"})
     static final class Status extends Named {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Status(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -100,14 +81,9 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "logs",
             description = "Prints the newest log lines of a pipeline's workers.",
             footer = {"", "Examples:", "  meridian flow logs sales"})
     static final class Logs extends Named {
-        Logs(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             Stream.of(send(cluster, FlowApi.LOGS, name)).map(Text::printable).forEach(screen::print);
@@ -115,7 +91,6 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "versions",
             description = "Lists a pipeline's versions, or prints the file of one.",
             footer = {
                 "",
@@ -126,10 +101,6 @@ final class PipelineCommands {
     static final class Versions extends Named {
         @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "The version to print.")
         private int number;
-
-        Versions(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -151,14 +122,9 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "pause",
             description = "Stops a pipeline's worker, and keeps its state.",
             footer = {"", "Examples:", "  meridian flow pause sales"})
     static final class Pause extends Change {
-        Pause(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.PAUSE, name);
@@ -166,14 +132,9 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "resume",
             description = "Continues a pipeline from its last checkpoint.",
             footer = {"", "Examples:", "  meridian flow resume sales"})
     static final class Resume extends Change {
-        Resume(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.RESUME, name);
@@ -181,7 +142,6 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "replay",
             description = "Discards a pipeline's state, and reads its sources again.",
             footer = {
                 "",
@@ -193,10 +153,6 @@ final class PipelineCommands {
     static final class Replay extends Change {
         @Option(names = "--from", paramLabel = "TIME", description = "Begin at this time in topics and webhooks.")
         private String from = "";
-
-        Replay(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -213,14 +169,9 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "stop",
             description = "Emits a pipeline's open windows, ends it, and discards its state.",
             footer = {"", "Examples:", "  meridian flow stop sales"})
     static final class Stop extends Change {
-        Stop(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.STOP, name);
@@ -228,14 +179,9 @@ final class PipelineCommands {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a stopped pipeline with its versions, webhook data and rejects.",
             footer = {"", "Examples:", "  meridian flow delete sales"})
     static final class Delete extends Named {
-        Delete(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             send(cluster, FlowApi.DELETE, name);

@@ -8,9 +8,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Poll;
 import meridian.cluster.VoterPlacement;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Screen;
 import meridian.component.application.PlacementOptions;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import picocli.CommandLine.Mixin;
 
 /** Base class of commands that use Kafka's admin client. */
-abstract class AdminCommand implements Callable<Integer> {
+abstract class AdminCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int POLLS_MAX = 60;
     private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
@@ -29,14 +29,7 @@ abstract class AdminCommand implements Callable<Integer> {
     private static final Duration CREATE_TIMEOUT = Duration.ofMinutes(3);
 
     @Mixin
-    final KafkaOptions connection;
-
-    final Screen screen;
-
-    AdminCommand(KafkaOptions connection, Screen screen) {
-        this.connection = connection;
-        this.screen = screen;
-    }
+    final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
 
     @Override
     public final Integer call() {

@@ -4,40 +4,27 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Remote;
-import meridian.command.Screen;
 import meridian.server.Json;
 import meridian.spaces.Spaces;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages change feeds: topics that receive every change of a key prefix. */
-public abstract class ChangesCommand implements Callable<Integer> {
+public abstract class ChangesCommand extends ClusterCommand implements Callable<Integer> {
     // Operations of the nodes.
     public static final String CREATE = "create-change-feed";
     public static final String DELETE = "delete-change-feed";
     public static final String LIST = "list-change-feeds";
-
-    @Mixin
-    final Remote remote;
-
-    final Screen screen;
-
-    private ChangesCommand(Remote remote, Screen screen) {
-        this.remote = remote;
-        this.screen = screen;
-    }
 
     final ObjectNode request(String topic) {
         return Json.object().put("topic", topic).put("space", remote.space().orElse(Spaces.DEFAULT));
     }
 
     @Command(
-            name = "create",
             description = "Sends every change of a key prefix to a topic, in order and exactly once.",
             footer = {
                 "",
@@ -55,10 +42,6 @@ public abstract class ChangesCommand implements Callable<Integer> {
         @Option(names = "--from-keys", required = true, paramLabel = "PREFIX", description = "The key prefix.")
         private String prefix = "";
 
-        Create(Remote remote, Screen screen) {
-            super(remote, screen);
-        }
-
         @Override
         public Integer call() {
             remote.with(session -> session.run(CREATE, request(topic).put("prefix", prefix)));
@@ -68,14 +51,9 @@ public abstract class ChangesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "list",
             description = "Lists change feeds with their key prefixes.",
             footer = {"", "Examples:", "  meridian kafka changes list"})
     static final class ListChanges extends ChangesCommand {
-        ListChanges(Remote remote, Screen screen) {
-            super(remote, screen);
-        }
-
         @Override
         public Integer call() {
             List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "KEYS", "SPACE")));
@@ -91,16 +69,11 @@ public abstract class ChangesCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "delete",
             description = "Stops a change feed. The topic is kept.",
             footer = {"", "Examples:", "  meridian kafka changes delete orders-changes"})
     static final class Delete extends ChangesCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
         private String topic = "";
-
-        Delete(Remote remote, Screen screen) {
-            super(remote, screen);
-        }
 
         @Override
         public Integer call() {

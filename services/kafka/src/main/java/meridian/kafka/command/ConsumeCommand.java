@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "consume",
         description = "Prints all messages of a topic and exits.",
         footer = {
             "",
@@ -33,11 +32,11 @@ import picocli.CommandLine.Parameters;
             "  meridian kafka topic consume orders --group billing --count 10",
             "  meridian kafka topic consume orders --output json | jq .key"
         })
-class ConsumeCommand implements Callable<Integer> {
+class ConsumeCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(250);
 
     @Mixin
-    private final KafkaOptions connection;
+    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";
@@ -54,24 +53,12 @@ class ConsumeCommand implements Callable<Integer> {
             description = "text or json, one object per line (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Screen screen;
-
-    ConsumeCommand(KafkaOptions connection, Screen screen) {
-        this.connection = connection;
-        this.screen = screen;
-    }
-
     @Command(
-            name = "watch",
             description = "Prints new messages until interrupted.",
             footer = {"", "Examples:", "  meridian kafka topic watch orders"})
     static final class Watch extends ConsumeCommand {
         @Option(names = "--from-beginning", description = "Start with the existing messages.")
         private boolean fromBeginning;
-
-        Watch(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         boolean follows() {

@@ -10,7 +10,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.kafka.feed.Feeds;
 import meridian.server.Json;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,21 +24,12 @@ import picocli.CommandLine.Parameters;
 
 /** Shows consumer groups and resets their offsets. */
 abstract class GroupCommand extends AdminCommand {
-    private GroupCommand(KafkaOptions connection, Screen screen) {
-        super(connection, screen);
-    }
-
     @Command(
-            name = "list",
             description = "Lists the consumer groups that you have access to.",
             footer = {"", "Examples:", "  meridian kafka group list"})
     static final class ListGroups extends GroupCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListGroups(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -110,7 +100,6 @@ abstract class GroupCommand extends AdminCommand {
     }
 
     @Command(
-            name = "describe",
             description = "Shows a group's offsets and lag.",
             footer = {"", "Examples:", "  meridian kafka group describe billing"})
     static final class Describe extends GroupCommand {
@@ -119,10 +108,6 @@ abstract class GroupCommand extends AdminCommand {
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Describe(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -161,7 +146,6 @@ abstract class GroupCommand extends AdminCommand {
     }
 
     @Command(
-            name = "reset",
             description = "Resets all offsets of a group that has no members.",
             footer = {"", "Examples:", "  meridian kafka group reset billing --to earliest"})
     static final class Reset extends GroupCommand {
@@ -170,10 +154,6 @@ abstract class GroupCommand extends AdminCommand {
 
         @Option(names = "--to", required = true, paramLabel = "WHERE", description = "earliest or latest.")
         private Target target = Target.earliest;
-
-        Reset(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {

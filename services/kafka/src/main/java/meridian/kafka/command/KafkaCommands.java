@@ -3,7 +3,6 @@ package meridian.kafka.command;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import picocli.CommandLine;
@@ -13,49 +12,48 @@ import picocli.CommandLine.Command;
 public final class KafkaCommands {
     private KafkaCommands() {}
 
-    public static List<CommandEntry> all(CommandContext context) {
+    public static List<CommandEntry> all() {
         return List.of(CommandEntry.group(
-                "kafka", "Manages topics, queues, consumer groups and change feeds.", () -> subcommands(context)));
+                "kafka", "Manages topics, queues, consumer groups and change feeds.", () -> subcommands()));
     }
 
-    private static List<CommandEntry> subcommands(CommandContext context) {
+    private static List<CommandEntry> subcommands() {
         return List.of(
-                CommandEntry.group("topic", "Creates, alters, reads and writes topics.", () -> topics(context)),
-                CommandEntry.group("queue", "Creates and deletes queues.", () -> queues(context)),
-                CommandEntry.group("changes", "Manages change feeds from keys to topics.", () -> changes(context)),
-                CommandEntry.group("group", "Shows consumer groups and resets their offsets.", () -> groups(context)));
+                CommandEntry.group("topic", "Creates, alters, reads and writes topics.", () -> topics()),
+                CommandEntry.group("queue", "Creates and deletes queues.", () -> queues()),
+                CommandEntry.group("changes", "Manages change feeds from keys to topics.", () -> changes()),
+                CommandEntry.group("group", "Shows consumer groups and resets their offsets.", () -> groups()));
     }
 
-    private static List<CommandEntry> topics(CommandContext context) {
+    private static List<CommandEntry> topics() {
         return List.of(
-                entry("create", () -> new TopicCommand.Create(connection(context), context.screen())),
-                entry("list", () -> new TopicCommand.ListTopics(connection(context), context.screen())),
-                entry("describe", () -> new TopicCommand.Describe(connection(context), context.screen())),
-                entry("alter", () -> new TopicCommand.Alter(connection(context), context.screen())),
-                entry("delete", () -> new TopicCommand.Delete(connection(context), context.screen())),
-                entry("produce", () -> new ProduceCommand(connection(context), context.input())),
-                entry("consume", () -> new ConsumeCommand(connection(context), context.screen())),
-                entry("watch", () -> new ConsumeCommand.Watch(connection(context), context.screen())));
+                entry("create", () -> new TopicCommand.Create()),
+                entry("list", () -> new TopicCommand.ListTopics()),
+                entry("describe", () -> new TopicCommand.Describe()),
+                entry("alter", () -> new TopicCommand.Alter()),
+                entry("delete", () -> new TopicCommand.Delete()),
+                entry("produce", () -> new ProduceCommand()),
+                entry("consume", () -> new ConsumeCommand()),
+                entry("watch", () -> new ConsumeCommand.Watch()));
     }
 
-    private static List<CommandEntry> queues(CommandContext context) {
+    private static List<CommandEntry> queues() {
         return List.of(
-                entry("create", () -> new QueueCommand.Create(connection(context), context.screen())),
-                entry("delete", () -> new QueueCommand.Delete(connection(context), context.screen())));
+                entry("create", () -> new QueueCommand.Create()), entry("delete", () -> new QueueCommand.Delete()));
     }
 
-    private static List<CommandEntry> changes(CommandContext context) {
+    private static List<CommandEntry> changes() {
         return List.of(
-                entry("create", () -> new ChangesCommand.Create(context.remote(), context.screen())),
-                entry("list", () -> new ChangesCommand.ListChanges(context.remote(), context.screen())),
-                entry("delete", () -> new ChangesCommand.Delete(context.remote(), context.screen())));
+                entry("create", () -> new ChangesCommand.Create()),
+                entry("list", () -> new ChangesCommand.ListChanges()),
+                entry("delete", () -> new ChangesCommand.Delete()));
     }
 
-    private static List<CommandEntry> groups(CommandContext context) {
+    private static List<CommandEntry> groups() {
         return List.of(
-                entry("list", () -> new GroupCommand.ListGroups(connection(context), context.screen())),
-                entry("describe", () -> new GroupCommand.Describe(connection(context), context.screen())),
-                entry("reset", () -> new GroupCommand.Reset(connection(context), context.screen())));
+                entry("list", () -> new GroupCommand.ListGroups()),
+                entry("describe", () -> new GroupCommand.Describe()),
+                entry("reset", () -> new GroupCommand.Reset()));
     }
 
     /** Packages can be built without Kafka; missing classes are detected on first use. */
@@ -75,9 +73,5 @@ public final class KafkaCommands {
         public Integer call() {
             throw new Failure("This installation was built without Kafka.");
         }
-    }
-
-    private static KafkaOptions connection(CommandContext context) {
-        return new KafkaOptions(context.remote(), context.disk(), context.passwords());
     }
 }

@@ -2,12 +2,12 @@ package meridian.kafka.command;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -20,7 +20,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "produce",
         description = "Sends each line of the input as a message.",
         footer = {
             "",
@@ -30,9 +29,9 @@ import picocli.CommandLine.Parameters;
             "  echo hello | meridian kafka topic produce greetings",
             "  meridian kafka topic produce orders --key-separator : < orders.txt"
         })
-final class ProduceCommand implements Callable<Integer> {
+final class ProduceCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
-    private final KafkaOptions connection;
+    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";
@@ -46,13 +45,6 @@ final class ProduceCommand implements Callable<Integer> {
     @Option(names = "--header", paramLabel = "KEY=VALUE", description = "A header to add to each message.")
     private Map<String, String> headers = Map.of();
 
-    private final InputStream input;
-
-    ProduceCommand(KafkaOptions connection, InputStream input) {
-        this.connection = connection;
-        this.input = input;
-    }
-
     @Override
     public Integer call() throws IOException {
         Map<String, Object> settings = connection.settings();
@@ -60,7 +52,8 @@ final class ProduceCommand implements Callable<Integer> {
         AtomicReference<@Nullable Exception> error = new AtomicReference<>();
         try (KafkaProducer<String, String> producer =
                         new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-                BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
+                BufferedReader lines =
+                        new BufferedReader(new InputStreamReader(context.input(), StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null && error.get() == null; line = lines.readLine()) {
                 producer.send(message(line), (_, problem) -> error.compareAndSet(null, problem));
             }

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.command.Screen;
 import meridian.component.application.PlacementOptions;
 import meridian.kafka.delay.DelayRelay;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,12 +22,7 @@ abstract class QueueCommand extends AdminCommand {
     @Parameters(paramLabel = "NAME", description = "The queue's name.")
     String name = "";
 
-    private QueueCommand(KafkaOptions connection, Screen screen) {
-        super(connection, screen);
-    }
-
     @Command(
-            name = "create",
             description = "Creates a queue: topics for its messages, delayed messages and dead letters.",
             footer = {
                 "",
@@ -46,10 +40,6 @@ abstract class QueueCommand extends AdminCommand {
 
         @Mixin
         private final PlacementOptions placement = new PlacementOptions();
-
-        Create(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -84,14 +74,9 @@ abstract class QueueCommand extends AdminCommand {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a queue with all its messages.",
             footer = {"", "Examples:", "  meridian kafka queue delete jobs"})
     static final class Delete extends QueueCommand {
-        Delete(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
-
         @Override
         void run(Admin admin) {
             KafkaOptions.get(admin.deleteTopics(Stream.of("", DelayRelay.DELAYED, DelayRelay.DEAD)

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.component.application.PlacementOptions;
 import meridian.server.Json;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,10 +34,6 @@ abstract class TopicCommand extends AdminCommand {
 
     private static final String NEVER = Long.toString(Long.MAX_VALUE);
 
-    private TopicCommand(KafkaOptions connection, Screen screen) {
-        super(connection, screen);
-    }
-
     static Map<String, String> settings(Map<String, String> given, @Nullable Boolean fsync) {
         Map<String, String> settings = new HashMap<>(given);
         if (fsync != null) {
@@ -48,7 +43,6 @@ abstract class TopicCommand extends AdminCommand {
     }
 
     @Command(
-            name = "create",
             description = "Creates a topic.",
             footer = {
                 "",
@@ -75,10 +69,6 @@ abstract class TopicCommand extends AdminCommand {
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
         private Map<String, String> settings = Map.of();
 
-        Create(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
-
         @Override
         void run(Admin admin) {
             NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.empty())
@@ -89,16 +79,11 @@ abstract class TopicCommand extends AdminCommand {
     }
 
     @Command(
-            name = "list",
             description = "Lists the topics that you have access to.",
             footer = {"", "Examples:", "  meridian kafka topic list"})
     static final class ListTopics extends TopicCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListTopics(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -130,7 +115,6 @@ abstract class TopicCommand extends AdminCommand {
     }
 
     @Command(
-            name = "describe",
             description = "Shows a topic's partition assignment and its non-default settings.",
             footer = {"", "Examples:", "  meridian kafka topic describe orders"})
     static final class Describe extends TopicCommand {
@@ -139,10 +123,6 @@ abstract class TopicCommand extends AdminCommand {
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Describe(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -172,7 +152,6 @@ abstract class TopicCommand extends AdminCommand {
     }
 
     @Command(
-            name = "alter",
             description = "Adds partitions to a topic, or changes its settings.",
             footer = {
                 "",
@@ -200,10 +179,6 @@ abstract class TopicCommand extends AdminCommand {
 
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
         private Map<String, String> settings = Map.of();
-
-        Alter(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {
@@ -235,16 +210,11 @@ abstract class TopicCommand extends AdminCommand {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a topic with all its messages.",
             footer = {"", "Examples:", "  meridian kafka topic delete orders"})
     static final class Delete extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
         private String name = "";
-
-        Delete(KafkaOptions connection, Screen screen) {
-            super(connection, screen);
-        }
 
         @Override
         void run(Admin admin) {

@@ -3,7 +3,6 @@ package meridian.messaging.command;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
@@ -17,18 +16,17 @@ import picocli.CommandLine.Parameters;
 final class BridgeCommands {
     private BridgeCommands() {}
 
-    static CommandEntry group(CommandContext context) {
+    static CommandEntry group() {
         return CommandEntry.group(
                 "bridge",
                 "Connects subjects and Kafka topics.",
                 () -> List.of(
-                        CommandEntry.of("create", () -> new Create(context)),
-                        CommandEntry.of("list", () -> new ListAll(context)),
-                        CommandEntry.of("delete", () -> new Delete(context))));
+                        CommandEntry.of("create", () -> new Create()),
+                        CommandEntry.of("list", () -> new ListAll()),
+                        CommandEntry.of("delete", () -> new Delete())));
     }
 
     @Command(
-            name = "create",
             description = "Records a subject in a topic, or publishes a topic's new messages.",
             footer = {
                 "",
@@ -53,10 +51,6 @@ final class BridgeCommands {
         @Option(names = "--from-topic", paramLabel = "TOPIC", description = "Publish this topic's messages.")
         private String from = "";
 
-        Create(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             if (to.isEmpty() == from.isEmpty()) {
@@ -68,14 +62,9 @@ final class BridgeCommands {
     }
 
     @Command(
-            name = "list",
             description = "Lists the bridges.",
             footer = {"", "Examples:", "  meridian message bridge list"})
     private static final class ListAll extends RemoteCommand {
-        ListAll(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             screen.table(
@@ -92,16 +81,11 @@ final class BridgeCommands {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a bridge. Its topic stays.",
             footer = {"", "Examples:", "  meridian message bridge delete history"})
     private static final class Delete extends RemoteCommand {
         @Parameters(paramLabel = "NAME", description = "The bridge.")
         private String name = "";
-
-        Delete(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

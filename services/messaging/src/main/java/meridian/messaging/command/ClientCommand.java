@@ -9,22 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
-import meridian.command.CommandContext;
+import meridian.command.ClusterCommand;
 import meridian.command.Failure;
-import meridian.command.Remote;
 import meridian.command.Text;
 import meridian.messaging.route.MessagingConfig;
 import meridian.messaging.route.Subject;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** A command that is a NATS client. */
-abstract class ClientCommand implements Runnable {
-    final CommandContext context;
-
+abstract class ClientCommand extends ClusterCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "SUBJECT", description = "Tokens that dots separate.")
     String subject = "";
 
@@ -33,14 +29,6 @@ abstract class ClientCommand implements Runnable {
             paramLabel = "HOST:PORT",
             description = "The NATS port to use (default: that of the first node that responds).")
     private @Nullable String server;
-
-    @Mixin
-    private final Remote remote;
-
-    ClientCommand(CommandContext context) {
-        this.context = context;
-        this.remote = context.remote();
-    }
 
     abstract void run(NatsClient client) throws IOException;
 

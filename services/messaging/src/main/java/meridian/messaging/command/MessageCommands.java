@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -31,17 +30,17 @@ import picocli.CommandLine.Parameters;
 public final class MessageCommands {
     private MessageCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "message",
                 "Publishes, subscribes and sends requests, as NATS clients do.",
                 () -> List.of(
-                        CommandEntry.of("pub", () -> new Publish(context)),
-                        CommandEntry.of("sub", () -> new Subscribe(context)),
-                        CommandEntry.of("request", () -> new Request(context)),
-                        CommandEntry.of("reply", () -> new Respond(context)),
-                        CommandEntry.of("top", () -> new Top(context)),
-                        BridgeCommands.group(context)));
+                        CommandEntry.of("pub", () -> new Publish()),
+                        CommandEntry.of("sub", () -> new Subscribe()),
+                        CommandEntry.of("request", () -> new Request()),
+                        CommandEntry.of("reply", () -> new Respond()),
+                        CommandEntry.of("top", () -> new Top()),
+                        BridgeCommands.group()));
     }
 
     private abstract static class Sender extends ClientCommand {
@@ -54,10 +53,6 @@ public final class MessageCommands {
 
         @Option(names = "--header", paramLabel = "NAME=VALUE", description = "A header in ASCII; may be repeated.")
         private Map<String, String> headers = new LinkedHashMap<>();
-
-        Sender(CommandContext context) {
-            super(context);
-        }
 
         Message message(Subject reply) throws IOException {
             Message message = Message.of(
@@ -84,24 +79,19 @@ public final class MessageCommands {
         @Option(names = "--count", paramLabel = "N", description = "Exit after this many messages.")
         private long count = Long.MAX_VALUE;
 
-        Receiver(CommandContext context) {
-            super(context);
-        }
-
         void received(NatsClient client, Message message) throws IOException {}
 
         @Override
         final void run(NatsClient client) throws IOException {
             client.subscribe(subject, queue);
-            context.screen().remark("Subscribed to " + subject + ".");
-            for (long i = 0; i < count && !context.screen().out().checkError(); i++) {
+            screen.remark("Subscribed to " + subject + ".");
+            for (long i = 0; i < count && !screen.out().checkError(); i++) {
                 Message message = client.next(Duration.ZERO);
                 String headers = message.headers()
                         .map(each -> " [" + each.name() + ": " + each.value() + "]")
                         .collect(Collectors.joining());
-                context.screen()
-                        .print(Text.printable(message.subject() + headers + " "
-                                + message.payload().toUtf8()));
+                screen.print(Text.printable(
+                        message.subject() + headers + " " + message.payload().toUtf8()));
                 received(client, message);
             }
             client.flush();
@@ -109,33 +99,23 @@ public final class MessageCommands {
     }
 
     @Command(
-            name = "pub",
             description = "Publishes a message to the current subscribers.",
             footer = {"", "Examples:", "  meridian message pub orders.eu.created 42"})
     private static final class Publish extends Sender {
-        Publish(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void run(NatsClient client) throws IOException {
             client.publish(message(Subject.NONE));
             client.flush();
-            context.screen().remark("Published to " + subject + ".");
+            screen.remark("Published to " + subject + ".");
         }
     }
 
     @Command(
-            name = "request",
             description = "Sends a request, and prints the first reply.",
             footer = {"", "Examples:", "  meridian message request prices.get apples"})
     private static final class Request extends Sender {
         @Option(names = "--wait", paramLabel = "SECONDS", description = "How long to wait for the reply (default: 5).")
         private int seconds = 5;
-
-        Request(CommandContext context) {
-            super(context);
-        }
 
         @Override
         void run(NatsClient client) throws IOException {
@@ -151,7 +131,7 @@ public final class MessageCommands {
             if (reply.isNoResponders()) {
                 throw new Failure("No responders are available for " + subject + ".");
             }
-            context.screen().print(Text.printableLines(reply.payload().toUtf8()));
+            screen.print(Text.printableLines(reply.payload().toUtf8()));
             reply.headers()
                     .filter(each -> each.name().equals(Subjects.ERROR))
                     .findFirst()
@@ -162,17 +142,11 @@ public final class MessageCommands {
     }
 
     @Command(
-            name = "sub",
             description = "Prints messages. * matches one token, and > all further ones.",
             footer = {"", "Examples:", "  meridian message sub 'orders.>'"})
-    private static final class Subscribe extends Receiver {
-        Subscribe(CommandContext context) {
-            super(context);
-        }
-    }
+    private static final class Subscribe extends Receiver {}
 
     @Command(
-            name = "reply",
             description = "Responds to requests.",
             footer = {"", "Examples:", "  meridian message reply prices.get 1.99 --queue prices"})
     private static final class Respond extends Receiver {
@@ -183,10 +157,6 @@ public final class MessageCommands {
                 description = "The reply (default: the request's payload).")
         private @Nullable String text;
 
-        Respond(CommandContext context) {
-            super(context);
-        }
-
         @Override
         void received(NatsClient client, Message request) throws IOException {
             if (request.reply().isValidLiteral()) {
@@ -196,16 +166,11 @@ public final class MessageCommands {
     }
 
     @Command(
-            name = "top",
             description = "Shows the nodes' rates, and their busiest clients and subjects.",
             footer = {"", "Examples:", "  meridian message top"})
     private static final class Top extends RemoteCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Top(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

@@ -7,7 +7,6 @@ import java.util.function.Predicate;
 import meridian.base.Address;
 import meridian.base.Poll;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.postgres.SqlApi;
@@ -21,10 +20,6 @@ abstract class DatabaseCommand extends RemoteCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The database.")
     String name = "";
-
-    DatabaseCommand(CommandContext context) {
-        super(context);
-    }
 
     /** The cluster carries on if the command gives up, or is interrupted. */
     static SqlApi.Status await(

@@ -6,7 +6,6 @@ import java.util.Objects;
 import meridian.base.Machine;
 import meridian.cluster.Survival;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.component.Formats;
@@ -25,10 +24,6 @@ final class LifecycleCommands {
     abstract static class Placed extends DatabaseCommand {
         @Mixin
         private final PlacementOptions placement = new PlacementOptions();
-
-        Placed(CommandContext context) {
-            super(context);
-        }
 
         /** The node adds the defaults, which for a copy are those of its source. */
         SqlApi.Create creation(String database, @Nullable Integer major) {
@@ -57,7 +52,6 @@ final class LifecycleCommands {
     }
 
     @Command(
-            name = "create",
             description = "Creates a database, and prints its connection URL.",
             footer = {"", "Examples:", "  meridian sql create shop --home eu --survive region"})
     static final class Create extends Placed {
@@ -66,10 +60,6 @@ final class LifecycleCommands {
                 paramLabel = "VERSION",
                 description = "The major version of PostgreSQL (default: the newest that most nodes have).")
         private @Nullable Integer major;
-
-        Create(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -80,7 +70,6 @@ final class LifecycleCommands {
     }
 
     @Command(
-            name = "restore",
             description = "Creates a copy of a database as it was at a point in time.",
             footer = {"", "Examples:", "  meridian sql restore shop --to 2026-03-01T09:30:00Z --as shop2"})
     static final class Recover extends Placed {
@@ -93,10 +82,6 @@ final class LifecycleCommands {
 
         @Option(names = "--as", required = true, paramLabel = "NAME", description = "The new database.")
         private String copy = "";
-
-        Recover(CommandContext context) {
-            super(context);
-        }
 
         /** Also as PostgreSQL prints it. */
         private static String instant(String text) {
@@ -121,14 +106,9 @@ final class LifecycleCommands {
     }
 
     @Command(
-            name = "backup",
             description = "Takes a base backup now.",
             footer = {"", "Examples:", "  meridian sql backup shop"})
     static final class BackUp extends DatabaseCommand {
-        BackUp(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             long request = SqlApi.BACKUP.send(cluster, name);
@@ -147,14 +127,9 @@ final class LifecycleCommands {
     }
 
     @Command(
-            name = "delete",
             description = "Deletes a database and its backups.",
             footer = {"", "Examples:", "  meridian sql delete shop2"})
     static final class Delete extends DatabaseCommand {
-        Delete(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             SqlApi.DELETE.send(cluster, name);

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
@@ -29,35 +28,30 @@ import picocli.CommandLine.Parameters;
 public final class SqlCommands {
     private SqlCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "sql",
                 "Manages PostgreSQL databases.",
                 () -> List.of(
-                        CommandEntry.of("create", () -> new LifecycleCommands.Create(context)),
-                        CommandEntry.of("list", () -> new ListAll(context)),
-                        CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("shell", () -> new Psql(context)),
-                        CommandEntry.of("logs", () -> new Logs(context)),
-                        CommandEntry.of("set", () -> new Change(context)),
-                        CommandEntry.of("restart", () -> new Restart(context)),
-                        CommandEntry.of("switchover", () -> new Switchover(context)),
-                        CommandEntry.of("backup", () -> new LifecycleCommands.BackUp(context)),
-                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover(context)),
-                        CommandEntry.of("delete", () -> new LifecycleCommands.Delete(context))));
+                        CommandEntry.of("create", () -> new LifecycleCommands.Create()),
+                        CommandEntry.of("list", () -> new ListAll()),
+                        CommandEntry.of("show", () -> new Show()),
+                        CommandEntry.of("shell", () -> new Psql()),
+                        CommandEntry.of("logs", () -> new Logs()),
+                        CommandEntry.of("set", () -> new Change()),
+                        CommandEntry.of("restart", () -> new Restart()),
+                        CommandEntry.of("switchover", () -> new Switchover()),
+                        CommandEntry.of("backup", () -> new LifecycleCommands.BackUp()),
+                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover()),
+                        CommandEntry.of("delete", () -> new LifecycleCommands.Delete())));
     }
 
     @Command(
-            name = "list",
             description = "Lists the databases.",
             footer = {"", "Examples:", "  meridian sql list"})
     private static final class ListAll extends RemoteCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        ListAll(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -70,7 +64,6 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "show",
             description = "Shows a database's replicas, backups and parameters.",
             footer = {"", "Examples:", "  meridian sql show shop", "  meridian sql show shop --url"})
     private static final class Show extends DatabaseCommand {
@@ -79,10 +72,6 @@ public final class SqlCommands {
 
         @Option(names = "--url", description = "Print only the connection URL.")
         private boolean url;
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -98,7 +87,6 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "shell",
             description = "Runs psql, logged in as the user of this command.",
             footer = {
                 "",
@@ -114,10 +102,6 @@ public final class SqlCommands {
         private List<String> arguments = new ArrayList<>();
 
         private int exitCode;
-
-        Psql(CommandContext context) {
-            super(context);
-        }
 
         @Override
         public Integer call() {
@@ -159,16 +143,11 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "logs",
             description = "Prints the end of a server's log.",
             footer = {"", "Examples:", "  meridian sql logs shop --node n2"})
     private static final class Logs extends DatabaseCommand {
         @Option(names = "--node", paramLabel = "NODE", description = "The replica (default: the primary).")
         private @Nullable String node;
-
-        Logs(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -179,7 +158,6 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "set",
             description = "Changes parameters, the home region or the backup schedule.",
             footer = {
                 "",
@@ -206,10 +184,6 @@ public final class SqlCommands {
                 description = "How far back it can be restored. 0d turns backups off, and deletes them.")
         private @Nullable String retention;
 
-        Change(CommandContext context) {
-            super(context);
-        }
-
         private static @Nullable Long millis(@Nullable String text) {
             return text == null
                     ? null
@@ -232,14 +206,9 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "restart",
             description = "Restarts the standbys one by one, and then the primary.",
             footer = {"", "Examples:", "  meridian sql restart shop"})
     private static final class Restart extends DatabaseCommand {
-        Restart(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             SqlApi.Status before =
@@ -265,7 +234,6 @@ public final class SqlCommands {
     }
 
     @Command(
-            name = "switchover",
             description = "Makes a standby the primary. Its region becomes the home.",
             footer = {"", "Examples:", "  meridian sql switchover shop --to n2"})
     private static final class Switchover extends DatabaseCommand {
@@ -280,10 +248,6 @@ public final class SqlCommands {
                 description =
                         "Promote it although too many replicas are lost for a failover. Commits that it lacks are discarded.")
         private boolean force;
-
-        Switchover(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

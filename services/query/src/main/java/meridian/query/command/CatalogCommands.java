@@ -12,7 +12,6 @@ import java.util.stream.Stream;
 import meridian.analysis.ResultTable;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
@@ -31,14 +30,13 @@ import picocli.CommandLine.Parameters;
 final class CatalogCommands {
     private CatalogCommands() {}
 
-    static CommandEntry views(CommandContext context) {
+    static CommandEntry views() {
         return CommandEntry.group(
                 "view",
                 "Manages views: named queries that can be granted without their sources.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetView(context)),
+                        CommandEntry.of("set", () -> new SetView()),
                         list(
-                                context,
                                 "query view",
                                 cluster -> QueryApi.VIEWS.send(cluster, true),
                                 "NAME OWNER COLUMNS QUERY",
@@ -53,38 +51,36 @@ final class CatalogCommands {
                                                                 .orElse(""))
                                                 .collect(Collectors.joining(", ")),
                                         oneLine(view.sql()))),
-                        delete(context, "query view", "view", QueryApi.DELETE_VIEW)));
+                        delete("query view", "view", QueryApi.DELETE_VIEW)));
     }
 
-    static CommandEntry savedQueries(CommandContext context) {
+    static CommandEntry savedQueries() {
         return CommandEntry.group(
                 "saved",
                 "Manages the saved queries of the console.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetSaved(context)),
+                        CommandEntry.of("set", () -> new SetSaved()),
                         list(
-                                context,
                                 "query saved",
                                 cluster -> QueryApi.SAVED_QUERIES.send(cluster, true),
                                 "NAME CHART QUERY",
                                 query -> List.of(query.name(), Kind.written(query.chart()), oneLine(query.sql()))),
-                        delete(context, "query saved", "saved query", QueryApi.DELETE_QUERY)));
+                        delete("query saved", "saved query", QueryApi.DELETE_QUERY)));
     }
 
-    static CommandEntry dashboards(CommandContext context) {
+    static CommandEntry dashboards() {
         return CommandEntry.group(
                 "dashboard",
                 "Manages the dashboards of the console.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetDashboard(context)),
+                        CommandEntry.of("set", () -> new SetDashboard()),
                         list(
-                                context,
                                 "query dashboard",
                                 cluster -> QueryApi.DASHBOARDS.send(cluster, true),
                                 "NAME REFRESH QUERIES",
                                 each -> List.of(
                                         each.name(), each.refreshSeconds() + " s", String.join(", ", each.queries()))),
-                        delete(context, "query dashboard", "dashboard", QueryApi.DELETE_DASHBOARD)));
+                        delete("query dashboard", "dashboard", QueryApi.DELETE_DASHBOARD)));
     }
 
     static String oneLine(String sql) {
@@ -92,12 +88,8 @@ final class CatalogCommands {
     }
 
     static <T> CommandEntry list(
-            CommandContext context,
-            String group,
-            Function<ClusterConnection, T[]> request,
-            String header,
-            Function<T, List<?>> row) {
-        return entry("list", "Lists those that you may read.", group + " list", () -> new RemoteCommand(context) {
+            String group, Function<ClusterConnection, T[]> request, String header, Function<T, List<?>> row) {
+        return entry("list", "Lists those that you may read.", group + " list", () -> new RemoteCommand() {
             @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
             private OutputFormat output = OutputFormat.text;
 
@@ -112,8 +104,8 @@ final class CatalogCommands {
         });
     }
 
-    static CommandEntry delete(CommandContext context, String group, String noun, ApiCall<String, Boolean> call) {
-        return entry("delete", "Deletes a " + noun + ".", group + " delete sales", () -> new RemoteCommand(context) {
+    static CommandEntry delete(String group, String noun, ApiCall<String, Boolean> call) {
+        return entry("delete", "Deletes a " + noun + ".", group + " delete sales", () -> new RemoteCommand() {
             @Parameters(paramLabel = "NAME", description = "Its name.")
             private String name = "";
 
@@ -138,7 +130,6 @@ final class CatalogCommands {
     }
 
     @Command(
-            name = "set",
             description = "Creates or replaces a view. It reads its sources with your permissions.",
             footer = {"", "Examples:", "  meridian query view set orders \"from 's3://lake/orders/'\" --mask card=last4"
             })
@@ -155,10 +146,6 @@ final class CatalogCommands {
         @Option(names = "--unmask", description = "Allow fewer masks than the replaced view has.")
         private boolean unmask;
 
-        SetView(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             ResultTable table = fetch(
@@ -172,7 +159,6 @@ final class CatalogCommands {
     }
 
     @Command(
-            name = "set",
             description = "Creates or replaces a saved query. It runs with the permissions of its reader.",
             footer = {
                 "",
@@ -189,10 +175,6 @@ final class CatalogCommands {
         @Option(names = "--chart", paramLabel = "TYPE", description = "table, line, bar or scatter (default: table).")
         private QueryApi.ChartType chart = QueryApi.ChartType.TABLE;
 
-        SetSaved(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             QueryApi.SAVE_QUERY.send(cluster, new QueryApi.Saved(name, sql(text), chart));
@@ -201,7 +183,6 @@ final class CatalogCommands {
     }
 
     @Command(
-            name = "set",
             description = "Creates or replaces a dashboard.",
             footer = {"", "Examples:", "  meridian query dashboard set sales daily countries --refresh 10s"})
     private static final class SetDashboard extends RemoteCommand {
@@ -213,10 +194,6 @@ final class CatalogCommands {
 
         @Option(names = "--refresh", paramLabel = "TIME", description = "The refresh interval (default: 1m).")
         private String refresh = "1m";
-
-        SetDashboard(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

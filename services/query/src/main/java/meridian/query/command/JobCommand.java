@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
@@ -22,10 +21,6 @@ import meridian.server.Json;
 /** A command that runs a job on a node, shows its progress, and cancels it at Ctrl-C. */
 abstract class JobCommand extends RemoteCommand {
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
-
-    JobCommand(CommandContext context) {
-        super(context);
-    }
 
     /** @param text {@code -} for standard input */
     String sql(String text) {

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import meridian.analysis.ModelCard;
 import meridian.analysis.TrainingOptions;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -24,26 +23,24 @@ import picocli.CommandLine.Parameters;
 public final class ModelCommands {
     private ModelCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "model",
                 "Trains models for score() in queries and pipelines.",
                 () -> List.of(
-                        CommandEntry.of("train", () -> new Train(context)),
-                        CommandEntry.of("import", () -> new Import(context)),
+                        CommandEntry.of("train", () -> new Train()),
+                        CommandEntry.of("import", () -> new Import()),
                         CatalogCommands.list(
-                                context,
                                 "model",
                                 cluster -> QueryApi.MODELS.send(cluster, ""),
                                 ModelText.HEADER,
                                 ModelText::row),
-                        CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("compare", () -> new Compare(context)),
-                        CatalogCommands.delete(context, "model", "model", QueryApi.DELETE_MODEL)));
+                        CommandEntry.of("show", () -> new Show()),
+                        CommandEntry.of("compare", () -> new Compare()),
+                        CatalogCommands.delete("model", "model", QueryApi.DELETE_MODEL)));
     }
 
     @Command(
-            name = "train",
             description = "Cross-validates algorithms and parameters, and stores the best as a new version.",
             footer = {
                 "",
@@ -90,10 +87,6 @@ public final class ModelCommands {
         @Option(names = "--seed", paramLabel = "N", description = "Of all random choices (default: 1).")
         private long seed = 1;
 
-        Train(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             Map<String, List<Double>> values = new HashMap<>();
@@ -118,7 +111,6 @@ public final class ModelCommands {
     }
 
     @Command(
-            name = "import",
             description = "Stores an ONNX file as a new version.",
             footer = {"", "Examples:", "  meridian model import fraud s3://lake/fraud.onnx"})
     private static final class Import extends JobCommand {
@@ -127,10 +119,6 @@ public final class ModelCommands {
 
         @Parameters(index = "1", paramLabel = "URL", description = "The file, in a bucket.")
         private String url = "";
-
-        Import(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -144,7 +132,6 @@ public final class ModelCommands {
     }
 
     @Command(
-            name = "show",
             description = "Shows a model's query, metrics, confusion matrix and feature importance.",
             footer = {"", "Examples:", "  meridian model show fraud@2"})
     private static final class Show extends RemoteCommand {
@@ -153,10 +140,6 @@ public final class ModelCommands {
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Show(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -171,16 +154,11 @@ public final class ModelCommands {
     }
 
     @Command(
-            name = "compare",
             description = "Shows the metrics of models and versions side by side.",
             footer = {"", "Examples:", "  meridian model compare fraud", "  meridian model compare fraud@1 risk@4"})
     private static final class Compare extends RemoteCommand {
         @Parameters(arity = "1..*", paramLabel = "NAME", description = "A model for all its versions, or NAME@VERSION.")
         private List<String> names = new ArrayList<>();
-
-        Compare(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

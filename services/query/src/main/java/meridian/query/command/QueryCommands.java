@@ -13,7 +13,6 @@ import meridian.analysis.ResultTable;
 import meridian.analysis.Task;
 import meridian.base.Disk;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -32,20 +31,19 @@ import picocli.CommandLine.Parameters;
 public final class QueryCommands {
     private QueryCommands() {}
 
-    public static CommandEntry entry(CommandContext context) {
+    public static CommandEntry entry() {
         return new CommandEntry(
                 "query",
-                () -> new Run(context),
+                () -> new Run(),
                 () -> List.of(
-                        CommandEntry.of("profile", () -> new Profile(context)),
-                        CommandEntry.of("sources", () -> new ListSources(context)),
-                        CatalogCommands.views(context),
-                        CatalogCommands.savedQueries(context),
-                        CatalogCommands.dashboards(context)));
+                        CommandEntry.of("profile", () -> new Profile()),
+                        CommandEntry.of("sources", () -> new ListSources()),
+                        CatalogCommands.views(),
+                        CatalogCommands.savedQueries(),
+                        CatalogCommands.dashboards()));
     }
 
     @Command(
-            name = "query",
             description = "Runs SQL over buckets, topics, keys and databases.",
             footer = {
                 "",
@@ -75,10 +73,6 @@ public final class QueryCommands {
                 paramLabel = "N",
                 description = "The rows that a table shows, up to 10000 (default: 1000).")
         private int rows = 1000;
-
-        Run(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -137,7 +131,6 @@ public final class QueryCommands {
 
         /** A failed query leaves an existing file unchanged. */
         private void save(ClusterConnection cluster, QueryApi.Query query, Path target) {
-            Disk disk = context.disk();
             if (disk.exists(target)
                     && disk.find(target).filter(found -> !found.isFolder()).isEmpty()) {
                 throw new Failure(target + " is not a regular file.");
@@ -162,7 +155,6 @@ public final class QueryCommands {
     }
 
     @Command(
-            name = "profile",
             description = "Shows each column's type, nulls, distinct values, range, histogram and outliers.",
             footer = {"", "Examples:", "  meridian query profile s3://lake/orders/"})
     private static final class Profile extends JobCommand {
@@ -173,10 +165,6 @@ public final class QueryCommands {
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        Profile(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -222,16 +210,11 @@ public final class QueryCommands {
     }
 
     @Command(
-            name = "sources",
             description = "Lists the sources that you may read.",
             footer = {"", "Examples:", "  meridian query sources", "  meridian query sources s3://lake/"})
     private static final class ListSources extends RemoteCommand {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The beginning of their names.")
         private String prefix = "";
-
-        ListSources(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {

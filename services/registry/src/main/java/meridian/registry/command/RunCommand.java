@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import meridian.command.CommandContext;
 import meridian.command.Failure;
 import meridian.command.PasswordSource;
 import meridian.server.AdminResponse;
@@ -19,7 +18,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "run",
         description = "Registers a process for as long as it runs.",
         footer = {
             "",
@@ -47,8 +45,8 @@ final class RunCommand extends ServiceCommand {
 
     private boolean deregistered;
 
-    RunCommand(CommandContext context, int usualPort) {
-        super(context, usualPort);
+    RunCommand(int usualPort) {
+        super(usualPort);
     }
 
     @Override

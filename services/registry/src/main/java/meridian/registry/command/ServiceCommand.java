@@ -4,20 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
-import meridian.command.CommandContext;
+import meridian.command.ClusterCommand;
 import meridian.command.Failure;
-import meridian.command.Remote;
-import meridian.command.Screen;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code meridian service} share. */
-abstract class ServiceCommand implements Callable<Integer> {
-    final Screen screen;
-
-    @Mixin
-    private final Remote remote;
-
+abstract class ServiceCommand extends ClusterCommand implements Callable<Integer> {
     @Option(
             names = "--region",
             paramLabel = "REGION",
@@ -26,10 +18,7 @@ abstract class ServiceCommand implements Callable<Integer> {
 
     private final int usualPort;
 
-    ServiceCommand(CommandContext context, int usualPort) {
-        this.screen = context.screen();
-        this.remote = context.remote();
-
+    ServiceCommand(int usualPort) {
         this.usualPort = usualPort;
     }
 

@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -29,17 +28,17 @@ import picocli.CommandLine.Parameters;
 public final class ServiceCommands {
     private ServiceCommands() {}
 
-    public static CommandEntry group(CommandContext context, int port) {
+    public static CommandEntry group(int port) {
         return CommandEntry.group(
                 "service",
                 "Registers and finds services in the registry.",
                 () -> List.of(
-                        CommandEntry.of("list", () -> new ListServices(context, port)),
-                        CommandEntry.of("show", () -> new Show(context, port)),
-                        CommandEntry.of("register", () -> new Register(context, port)),
-                        CommandEntry.of("deregister", () -> new Deregister(context, port)),
-                        CommandEntry.of("watch", () -> new Watch(context, port)),
-                        CommandEntry.of("run", () -> new RunCommand(context, port))));
+                        CommandEntry.of("list", () -> new ListServices(port)),
+                        CommandEntry.of("show", () -> new Show(port)),
+                        CommandEntry.of("register", () -> new Register(port)),
+                        CommandEntry.of("deregister", () -> new Deregister(port)),
+                        CommandEntry.of("watch", () -> new Watch(port)),
+                        CommandEntry.of("run", () -> new RunCommand(port))));
     }
 
     private static String healthPath(String service, String region) {
@@ -78,15 +77,14 @@ public final class ServiceCommands {
     }
 
     @Command(
-            name = "list",
             description = "Lists the services, with their healthy instances in each region.",
             footer = {"", "Examples:", "  meridian service list --region eu"})
     private static final class ListServices extends ServiceCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        ListServices(CommandContext context, int port) {
-            super(context, port);
+        ListServices(int port) {
+            super(port);
         }
 
         @Override
@@ -126,7 +124,6 @@ public final class ServiceCommands {
     }
 
     @Command(
-            name = "show",
             description = "Shows a service's instances and their failing checks.",
             footer = {"", "Examples:", "  meridian service show web"})
     private static final class Show extends ServiceCommand {
@@ -136,8 +133,8 @@ public final class ServiceCommands {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        Show(CommandContext context, int port) {
-            super(context, port);
+        Show(int port) {
+            super(port);
         }
 
         @Override
@@ -178,15 +175,14 @@ public final class ServiceCommands {
     }
 
     @Command(
-            name = "register",
             description = "Registers an instance of a service.",
             footer = {"", "Examples:", "  meridian service register web --address 10.0.0.7 --port 8080 --http /health"})
     private static final class Register extends ServiceCommand {
         @Mixin
         private InstanceOptions instance = new InstanceOptions();
 
-        Register(CommandContext context, int port) {
-            super(context, port);
+        Register(int port) {
+            super(port);
         }
 
         @Override
@@ -199,7 +195,6 @@ public final class ServiceCommands {
     }
 
     @Command(
-            name = "deregister",
             description = "Deregisters an instance, with its checks.",
             footer = {"", "Examples:", "  meridian service deregister web web-10.0.0.7-8080"})
     private static final class Deregister extends ServiceCommand {
@@ -216,8 +211,8 @@ public final class ServiceCommands {
         @Option(names = "--all", description = "Deregisters all instances that match.")
         private boolean all;
 
-        Deregister(CommandContext context, int port) {
-            super(context, port);
+        Deregister(int port) {
+            super(port);
         }
 
         @Override
@@ -250,7 +245,6 @@ public final class ServiceCommands {
     }
 
     @Command(
-            name = "watch",
             description = "Prints a service's instances, and then each change.",
             footer = {"", "Examples:", "  meridian service watch web"})
     private static final class Watch extends ServiceCommand {
@@ -260,8 +254,8 @@ public final class ServiceCommands {
         @Option(names = "--count", paramLabel = "N", description = "Exits after this many lines.")
         private long count = Long.MAX_VALUE;
 
-        Watch(CommandContext context, int port) {
-            super(context, port);
+        Watch(int port) {
+            super(port);
         }
 
         @Override

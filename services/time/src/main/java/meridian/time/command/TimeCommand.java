@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import meridian.command.BaseCommand;
 import meridian.command.Durations;
 import meridian.command.ExitCode;
 import meridian.command.LocalNodes;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import meridian.time.TimeDetails;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "time",
         description = "Shows the synchronisation state and time sources of this machine's nodes.",
         footer = {
             "",
@@ -36,21 +35,14 @@ import picocli.CommandLine.Option;
             "  meridian time query time.example.org",
             "  meridian time plot --minutes 30 -o time.svg"
         })
-public final class TimeCommand implements Callable<Integer> {
+public final class TimeCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
     @Mixin
-    private final LocalNodes nodes;
+    private final LocalNodes nodes = context.localNodes();
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
-
-    private final Screen screen;
-
-    TimeCommand(LocalNodes nodes, Screen screen) {
-        this.nodes = nodes;
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() {

@@ -7,19 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.StreamSupport;
-import meridian.base.Disk;
-import meridian.command.ExitCode;
+import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
-import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
-        name = "plot",
         description = "Plots the nodes' clock offsets from their machines, and their error bounds.",
         footer = {
             "",
@@ -32,11 +28,11 @@ import picocli.CommandLine.Option;
             "  meridian time plot",
             "  meridian time plot --minutes 30 -o time.svg"
         })
-final class TimePlotCommand implements Callable<Integer> {
+final class TimePlotCommand extends BaseCommand implements Runnable {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
 
     @Mixin
-    private final LocalNodes nodes;
+    private final LocalNodes nodes = context.localNodes();
 
     @Option(
             names = "--minutes",
@@ -52,17 +48,8 @@ final class TimePlotCommand implements Callable<Integer> {
             defaultValue = "time.svg")
     private Path file = Path.of("time.svg");
 
-    private final Screen screen;
-    private final Disk disk;
-
-    TimePlotCommand(LocalNodes nodes, Screen screen, Disk disk) {
-        this.nodes = nodes;
-        this.screen = screen;
-        this.disk = disk;
-    }
-
     @Override
-    public Integer call() {
+    public void run() {
         if (minutes < 1) {
             throw new Failure("--minutes " + minutes + " is not a valid range: give 1 or more.");
         }
@@ -75,7 +62,6 @@ final class TimePlotCommand implements Callable<Integer> {
         }
         disk.replace(file.toAbsolutePath(), plot.svg().getBytes(StandardCharsets.UTF_8));
         screen.print("Wrote " + file + ", with " + drawn + " of " + histories.size() + " nodes.");
-        return ExitCode.OK;
     }
 
     /** Those of the last minutes, by the node's own clock. */

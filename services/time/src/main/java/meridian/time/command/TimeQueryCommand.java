@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.base.Address;
 import meridian.base.Machine;
+import meridian.command.BaseCommand;
 import meridian.command.Durations;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
-import meridian.command.Screen;
 import meridian.server.Json;
 import meridian.time.TimeConfig;
 import meridian.time.ntp.NtpQuery;
@@ -22,7 +22,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        name = "query",
         description = "Queries NTP servers for the offset of this machine's clock, without setting it.",
         footer = {
             "",
@@ -35,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "  meridian time query 127.0.0.1:11123",
             "  meridian time query a.example.org b.example.org c.example.org --output json"
         })
-final class TimeQueryCommand implements Callable<Integer> {
+final class TimeQueryCommand extends BaseCommand implements Callable<Integer> {
     private static final int SAMPLES_MAX = 100;
     private static final long MILLIS_MAX = 60_000;
 
@@ -58,12 +57,6 @@ final class TimeQueryCommand implements Callable<Integer> {
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
-
-    private final Screen screen;
-
-    TimeQueryCommand(Screen screen) {
-        this.screen = screen;
-    }
 
     @Override
     public Integer call() throws InterruptedException {

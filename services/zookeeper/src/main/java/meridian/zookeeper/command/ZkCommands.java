@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
@@ -23,27 +22,23 @@ public final class ZkCommands {
 
     private ZkCommands() {}
 
-    public static CommandEntry group(CommandContext context) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "zk",
                 "Reads and writes znodes in ZooKeeper.",
                 () -> List.of(
-                        CommandEntry.of("ls", () -> new Children(context)),
-                        CommandEntry.of("get", () -> new GetData(context)),
-                        CommandEntry.of("set", () -> new SetData(context)),
-                        CommandEntry.of("rm", () -> new Remove(context)),
-                        CommandEntry.of("watch", () -> new Watch(context)),
-                        CommandEntry.of("servers", () -> new Servers(context)),
-                        CommandEntry.of("recover", () -> new Recover(context))));
+                        CommandEntry.of("ls", () -> new Children()),
+                        CommandEntry.of("get", () -> new GetData()),
+                        CommandEntry.of("set", () -> new SetData()),
+                        CommandEntry.of("rm", () -> new Remove()),
+                        CommandEntry.of("watch", () -> new Watch()),
+                        CommandEntry.of("servers", () -> new Servers()),
+                        CommandEntry.of("recover", () -> new Recover())));
     }
 
     private abstract static class OnPath extends RemoteCommand {
         @Parameters(index = "0", paramLabel = "PATH", description = "The znode.")
         String path = "";
-
-        OnPath(CommandContext context) {
-            super(context);
-        }
 
         ZkApi.Znode execute(ClusterConnection cluster, ZkApi.Verb verb, String data, long seen) {
             return ZkApi.EXECUTE.send(
@@ -52,14 +47,9 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "ls",
             description = "Lists a znode's children.",
             footer = {"", "Examples:", "  meridian zk ls /"})
     private static final class Children extends OnPath {
-        Children(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
@@ -71,7 +61,6 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "get",
             description = "Prints a znode's data as text.",
             footer = {"", "Examples:", "  meridian zk get /shop/color"})
     private static final class GetData extends OnPath {
@@ -80,10 +69,6 @@ public final class ZkCommands {
                 paramLabel = "FORMAT",
                 description = "text, or json with its version and owner (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        GetData(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -96,16 +81,11 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "set",
             description = "Sets a znode's data, and creates it and its parents if needed.",
             footer = {"", "Examples:", "  meridian zk set /shop/color blue"})
     private static final class SetData extends OnPath {
         @Parameters(index = "1", paramLabel = "DATA", description = "Text, or - for standard input.")
         private String data = "";
-
-        SetData(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -115,16 +95,11 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "rm",
             description = "Deletes a znode.",
             footer = {"", "Examples:", "  meridian zk rm /shop --recursive"})
     private static final class Remove extends OnPath {
         @Option(names = "--recursive", description = "With its descendants.")
         private boolean recursive;
-
-        Remove(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -134,17 +109,12 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "watch",
             description =
                     "Prints a znode's data and children, now and after changes. Changes in quick succession are merged.",
             footer = {"", "Examples:", "  meridian zk watch /shop"})
     private static final class Watch extends OnPath {
         @Option(names = "--count", paramLabel = "N", description = "Exit after this many lines.")
         private long count = Long.MAX_VALUE;
-
-        Watch(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
@@ -165,14 +135,9 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "servers",
             description = "Lists the servers of the ensemble.",
             footer = {"", "Examples:", "  meridian zk servers"})
     private static final class Servers extends RemoteCommand {
-        Servers(CommandContext context) {
-            super(context);
-        }
-
         @Override
         protected void run(ClusterConnection cluster) {
             screen.table(
@@ -191,7 +156,6 @@ public final class ZkCommands {
     }
 
     @Command(
-            name = "recover",
             description =
                     "Starts a new ensemble from one node's data, or from the files in its folder zookeeper/import.",
             footer = {"", "Examples:", "  meridian zk recover n1 --accept-data-loss"})
@@ -203,10 +167,6 @@ public final class ZkCommands {
                 names = "--accept-data-loss",
                 description = "Confirms that writes which this node lacks are discarded, and all sessions expire.")
         private boolean accepted;
-
-        Recover(CommandContext context) {
-            super(context);
-        }
 
         @Override
         protected void run(ClusterConnection cluster) {
