@@ -26,7 +26,7 @@ public final class Proposer {
     private static final int TURN_ROUND_TRIPS = 3;
 
     /**
-     * Plus one for each of its consecutive writes, up to this many: a proposer near a majority gets more out of a turn.
+     * It backs off for one more round trip for each of its consecutive writes, up to this many: a proposer near a majority gets more out of a turn.
      */
     private static final int STREAK_MAX = 9;
 
