@@ -1,10 +1,11 @@
 package meridian.store.shard;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -38,8 +39,9 @@ final class Call {
     private final long begin;
     private final BooleanSupplier isCanceled;
 
-    /** The groups in which it has met a lock, and so may have left a claim. */
-    private final Set<GroupClient> claimed = ConcurrentHashMap.newKeySet();
+    /** The groups in which it has met a lock, and so may have left a claim. They are sorted, so that simulations repeat. */
+    private final Set<GroupClient> claimed =
+            new ConcurrentSkipListSet<>(Comparator.comparingInt(group -> group.number));
 
     Call(Router router, Caller caller, RequestCheck check, BooleanSupplier isCanceled) {
         this.router = router;

@@ -3,6 +3,8 @@ package meridian.store.shard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -45,7 +47,7 @@ public final class Router implements AutoCloseable {
     private final Forwarding forwarding;
     private final Map<Integer, GroupClient> clients = new ConcurrentHashMap<>();
     private final Map<Integer, ReplicaServer> replicas = new ConcurrentHashMap<>();
-    private final Set<Runnable> pauses = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> pauses = Collections.synchronizedSet(new LinkedHashSet<>());
     private final AtomicLong seen = new AtomicLong();
     private final AtomicLong lastAge = new AtomicLong();
     private final LongAdder commits = new LongAdder();
@@ -218,7 +220,7 @@ public final class Router implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        pauses.forEach(Runnable::run);
+        List.copyOf(pauses).forEach(Runnable::run);
         clients.values().forEach(GroupClient::close);
         threads.close();
     }
