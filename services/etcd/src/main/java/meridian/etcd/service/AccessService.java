@@ -13,8 +13,7 @@ import meridian.component.ResourceKinds;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.protocol.AccessGrpc;
 import meridian.protocol.CreateTokenRequest;
 import meridian.protocol.CreateTokenResponse;
@@ -46,16 +45,13 @@ public final class AccessService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(AccessGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(AccessGrpc.getCreateTokenMethod(), new Unary<>(this::create, interceptor)))
-                .addMethod(ServedMethod.of(AccessGrpc.getListTokensMethod(), new Unary<>(this::list, interceptor)))
-                .addMethod(ServedMethod.of(AccessGrpc.getRevokeTokenMethod(), new Unary<>(this::revoke, interceptor)))
-                .addMethod(
-                        ServedMethod.of(AccessGrpc.getGrantPermissionMethod(), new Unary<>(this::grant, interceptor)))
-                .addMethod(ServedMethod.of(
-                        AccessGrpc.getRevokePermissionMethod(), new Unary<>(this::revokePermission, interceptor)))
-                .addMethod(ServedMethod.of(
-                        AccessGrpc.getListPermissionsMethod(), new Unary<>(this::permissions, interceptor)))
+        return new ServiceBuilder(AccessGrpc.SERVICE_NAME, interceptor)
+                .unary(AccessGrpc.getCreateTokenMethod(), this::create)
+                .unary(AccessGrpc.getListTokensMethod(), this::list)
+                .unary(AccessGrpc.getRevokeTokenMethod(), this::revoke)
+                .unary(AccessGrpc.getGrantPermissionMethod(), this::grant)
+                .unary(AccessGrpc.getRevokePermissionMethod(), this::revokePermission)
+                .unary(AccessGrpc.getListPermissionsMethod(), this::permissions)
                 .build();
     }
 

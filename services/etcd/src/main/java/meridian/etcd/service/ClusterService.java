@@ -20,8 +20,7 @@ import meridian.base.Address;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.raft.Member;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
@@ -42,15 +41,12 @@ public final class ClusterService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(ClusterGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(ClusterGrpc.getMemberListMethod(), new Unary<>(this::list, interceptor)))
-                .addMethod(ServedMethod.of(ClusterGrpc.getMemberAddMethod(), Unary.forAdmins(this::add, interceptor)))
-                .addMethod(ServedMethod.of(
-                        ClusterGrpc.getMemberRemoveMethod(), Unary.forAdmins(this::remove, interceptor)))
-                .addMethod(ServedMethod.of(
-                        ClusterGrpc.getMemberPromoteMethod(), Unary.forAdmins(this::promote, interceptor)))
-                .addMethod(ServedMethod.of(
-                        ClusterGrpc.getMemberUpdateMethod(), Unary.forAdmins(this::update, interceptor)))
+        return new ServiceBuilder(ClusterGrpc.SERVICE_NAME, interceptor)
+                .unary(ClusterGrpc.getMemberListMethod(), this::list)
+                .forAdmins(ClusterGrpc.getMemberAddMethod(), this::add)
+                .forAdmins(ClusterGrpc.getMemberRemoveMethod(), this::remove)
+                .forAdmins(ClusterGrpc.getMemberPromoteMethod(), this::promote)
+                .forAdmins(ClusterGrpc.getMemberUpdateMethod(), this::update)
                 .build();
     }
 

@@ -32,7 +32,7 @@ import meridian.coordination.SharedReference;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
+import meridian.etcd.ServiceBuilder;
 import meridian.etcd.Unary;
 import meridian.protocol.AcquireRequest;
 import meridian.protocol.AcquireResponse;
@@ -94,19 +94,19 @@ public final class CoordinationService {
 
     private final class Definition {
         private final AuthInterceptor interceptor;
-        private final ServerServiceDefinition.Builder service =
-                ServerServiceDefinition.builder(CoordinationGrpc.SERVICE_NAME);
+        private final ServiceBuilder service;
 
         Definition(AuthInterceptor interceptor) {
             this.interceptor = interceptor;
+            this.service = new ServiceBuilder(CoordinationGrpc.SERVICE_NAME, interceptor);
         }
 
         <Q, R> void responses(MethodDescriptor<Q, R> method, Unary.Method<Q, R> served) {
-            service.addMethod(ServedMethod.of(method, new Unary<>(served, interceptor)));
+            service.unary(method, served);
         }
 
         <Q, R> void waits(MethodDescriptor<Q, R> method, WaitingCall.Method<Q, R> served) {
-            service.addMethod(ServedMethod.of(method, WaitingCall.opening(served, interceptor, streams)));
+            service.add(method, WaitingCall.opening(served, interceptor, streams));
         }
     }
 

@@ -24,8 +24,7 @@ import meridian.coordination.Hold;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.store.KeyValue;
 import meridian.store.Reply;
 
@@ -48,15 +47,14 @@ public final class ElectionService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(ElectionGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(
-                        ElectionGrpc.getCampaignMethod(), WaitingCall.opening(this::campaign, interceptor, streams)))
-                .addMethod(ServedMethod.of(ElectionGrpc.getProclaimMethod(), new Unary<>(this::proclaim, interceptor)))
-                .addMethod(ServedMethod.of(ElectionGrpc.getResignMethod(), new Unary<>(this::resign, interceptor)))
-                .addMethod(ServedMethod.of(ElectionGrpc.getLeaderMethod(), new Unary<>(this::leader, interceptor)))
-                .addMethod(ServedMethod.of(
+        return new ServiceBuilder(ElectionGrpc.SERVICE_NAME, interceptor)
+                .add(ElectionGrpc.getCampaignMethod(), WaitingCall.opening(this::campaign, interceptor, streams))
+                .unary(ElectionGrpc.getProclaimMethod(), this::proclaim)
+                .unary(ElectionGrpc.getResignMethod(), this::resign)
+                .unary(ElectionGrpc.getLeaderMethod(), this::leader)
+                .add(
                         ElectionGrpc.getObserveMethod(),
-                        (call, headers) -> ObserveStream.open(call, headers, this, interceptor, streams)))
+                        (call, headers) -> new ObserveStream(call, headers, this, interceptor, streams).open(headers))
                 .build();
     }
 

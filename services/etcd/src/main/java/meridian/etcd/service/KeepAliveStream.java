@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.CallOutcome;
@@ -30,7 +29,7 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     private final OpenStreams streams;
 
     /** Guards the call, which only enqueues on the connection, and the fields below. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final Object lock = new Object();
 
     private Optional<CallContext> context = Optional.empty();
     private int waiting;
@@ -75,15 +74,12 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
                     .status());
             return;
         }
-        lock.lock();
-        try {
+        synchronized (lock) {
             context = Optional.of(admitted);
             if (!closed) {
                 call.sendHeaders(new Metadata());
                 call.request(requests);
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -99,15 +95,12 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
 
     /** @param over how many pending requests this responds to; the outcome of any others is unknown */
     private void end(CallOutcome ending, int over) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             if (!closed) {
                 closed = true;
                 boolean mayBeDone = ending.mayBeDone() || waiting > over;
                 interceptor.close(call, context, Optional.empty(), new CallOutcome(ending.status(), mayBeDone));
             }
-        } finally {
-            lock.unlock();
         }
         streams.left(this);
     }
@@ -115,13 +108,10 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     @Override
     public void onMessage(LeaseKeepAliveRequest request) {
         Store store;
-        lock.lock();
-        try {
+        synchronized (lock) {
             waiting++;
             // Requests arrive only once there is a context, because only then are they requested.
             store = context.orElseThrow().store();
-        } finally {
-            lock.unlock();
         }
         store.keepAlive(request.getID()).whenComplete((reply, failure) -> respond(request.getID(), reply, failure));
     }
@@ -151,16 +141,13 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     }
 
     private void send(LeaseKeepAliveResponse response) {
-        lock.lock();
-        try {
+        synchronized (lock) {
             waiting--;
             if (closed) {
                 return;
             }
             call.sendMessage(response);
             unread++;
-        } finally {
-            lock.unlock();
         }
         proceed();
     }
@@ -172,11 +159,8 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
 
     @Override
     public void onHalfClose() {
-        lock.lock();
-        try {
+        synchronized (lock) {
             complete = true;
-        } finally {
-            lock.unlock();
         }
         proceed();
     }
@@ -184,15 +168,12 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     /** Requests as many further messages as responses were sent to a reading client, or closes. */
     private void proceed() {
         boolean over;
-        lock.lock();
-        try {
+        synchronized (lock) {
             over = complete && waiting == 0;
             if (unread > 0 && call.isReady()) {
                 call.request(unread);
                 unread = 0;
             }
-        } finally {
-            lock.unlock();
         }
         if (over) {
             end(Status.OK);

@@ -18,8 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.Transaction;
@@ -35,12 +34,12 @@ public final class KvService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(KVGrpc.getRangeMethod(), new Unary<>(this::range, interceptor)))
-                .addMethod(ServedMethod.of(KVGrpc.getPutMethod(), new Unary<>(this::put, interceptor)))
-                .addMethod(ServedMethod.of(KVGrpc.getDeleteRangeMethod(), new Unary<>(this::delete, interceptor)))
-                .addMethod(ServedMethod.of(KVGrpc.getTxnMethod(), new Unary<>(this::transact, interceptor)))
-                .addMethod(ServedMethod.of(KVGrpc.getCompactMethod(), new Unary<>(this::compact, interceptor)))
+        return new ServiceBuilder(KVGrpc.SERVICE_NAME, interceptor)
+                .unary(KVGrpc.getRangeMethod(), this::range)
+                .unary(KVGrpc.getPutMethod(), this::put)
+                .unary(KVGrpc.getDeleteRangeMethod(), this::delete)
+                .unary(KVGrpc.getTxnMethod(), this::transact)
+                .unary(KVGrpc.getCompactMethod(), this::compact)
                 .build();
     }
 

@@ -1,13 +1,18 @@
 package meridian.etcd.service;
 
+import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.HashKVResponse;
+import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.List;
 import meridian.etcd.EtcdErrors;
 
 /**
@@ -27,7 +32,37 @@ public final class LaterFields {
     public static final int USER_ADD_OPTIONS = 3;
     public static final int USER_ADD_OPTIONS_NO_PASSWORD = 1;
 
+    static final MethodDescriptor<Empty, Empty> AUTH_STATUS = method("etcdserverpb.Auth/AuthStatus");
+    static final MethodDescriptor<Empty, Empty> LEASE_LEASES = method("etcdserverpb.Lease/LeaseLeases");
+
     private LaterFields() {}
+
+    /** The stubs lack these methods and their messages, so all fields of the response are unknown fields. */
+    private static MethodDescriptor<Empty, Empty> method(String name) {
+        var marshaller = ProtoUtils.marshaller(Empty.getDefaultInstance());
+        return MethodDescriptor.newBuilder(marshaller, marshaller)
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(name)
+                .build();
+    }
+
+    static Empty authStatus(ResponseHeader header, boolean enabled, long revision) {
+        return response(header, single(2, enabled ? 1 : 0).toBuilder().mergeFrom(single(3, revision)));
+    }
+
+    static Empty leases(ResponseHeader header, List<Long> ids) {
+        UnknownFieldSet.Builder fields = UnknownFieldSet.newBuilder();
+        ids.forEach(id -> fields.mergeLengthDelimitedField(2, single(1, id).toByteString()));
+        return response(header, fields);
+    }
+
+    /** The header is the first field of each of etcd's responses. */
+    static Empty response(ResponseHeader header, UnknownFieldSet.Builder fields) {
+        return Empty.newBuilder()
+                .setUnknownFields(fields.mergeLengthDelimitedField(1, header.toByteString())
+                        .build())
+                .build();
+    }
 
     public static AuthUserAddRequest userWithoutPassword(String name) {
         UnknownFieldSet options = UnknownFieldSet.newBuilder()

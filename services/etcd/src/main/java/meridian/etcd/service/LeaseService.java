@@ -1,5 +1,6 @@
 package meridian.etcd.service;
 
+import com.google.protobuf.Empty;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseGrpc;
@@ -16,8 +17,7 @@ import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.EtcdLimits;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreError;
@@ -37,15 +37,14 @@ public final class LeaseService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(LeaseGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(LeaseGrpc.getLeaseGrantMethod(), new Unary<>(this::grant, interceptor)))
-                .addMethod(ServedMethod.of(LeaseGrpc.getLeaseRevokeMethod(), new Unary<>(this::revoke, interceptor)))
-                .addMethod(ServedMethod.of(
+        return new ServiceBuilder(LeaseGrpc.SERVICE_NAME, interceptor)
+                .unary(LeaseGrpc.getLeaseGrantMethod(), this::grant)
+                .unary(LeaseGrpc.getLeaseRevokeMethod(), this::revoke)
+                .add(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
-                        (call, headers) -> KeepAliveStream.open(call, headers, interceptor, identity, limits, streams)))
-                .addMethod(ServedMethod.of(
-                        LeaseGrpc.getLeaseTimeToLiveMethod(), new Unary<>(this::timeToLive, interceptor)))
-                .addMethod(ServedMethod.of(LeaseList.METHOD, new Unary<>(this::list, interceptor)))
+                        (call, headers) -> KeepAliveStream.open(call, headers, interceptor, identity, limits, streams))
+                .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), this::timeToLive)
+                .unary(LaterFields.LEASE_LEASES, this::list)
                 .build();
     }
 
@@ -99,12 +98,12 @@ public final class LeaseService {
         return response.build();
     }
 
-    private CompletableFuture<LeaseList> list(CallContext context, LeaseList.Request request) {
+    private CompletableFuture<Empty> list(CallContext context, Empty request) {
         return context.store().leases().thenApply(this::listed);
     }
 
-    private LeaseList listed(Reply<List<Long>> reply) {
+    private Empty listed(Reply<List<Long>> reply) {
         Reply.Done<List<Long>> done = EtcdErrors.done(reply);
-        return new LeaseList(identity.header(done.header()), done.value());
+        return LaterFields.leases(identity.header(done.header()), done.value());
     }
 }

@@ -15,8 +15,7 @@ import meridian.coordination.Hold;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.store.Operation;
 import meridian.store.Reply;
 import meridian.store.Transaction;
@@ -38,10 +37,9 @@ public final class LockService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(LockGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(
-                        LockGrpc.getLockMethod(), WaitingCall.opening(this::lock, interceptor, streams)))
-                .addMethod(ServedMethod.of(LockGrpc.getUnlockMethod(), new Unary<>(this::unlock, interceptor)))
+        return new ServiceBuilder(LockGrpc.SERVICE_NAME, interceptor)
+                .add(LockGrpc.getLockMethod(), WaitingCall.opening(this::lock, interceptor, streams))
+                .unary(LockGrpc.getUnlockMethod(), this::unlock)
                 .build();
     }
 

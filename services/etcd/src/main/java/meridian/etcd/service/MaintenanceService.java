@@ -29,8 +29,7 @@ import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.EtcdTimes;
 import meridian.etcd.RequestListener;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
@@ -54,18 +53,14 @@ public final class MaintenanceService {
     }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(MaintenanceGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(MaintenanceGrpc.getAlarmMethod(), new Unary<>(this::alarm, interceptor)))
-                .addMethod(ServedMethod.of(MaintenanceGrpc.getStatusMethod(), new Unary<>(this::status, interceptor)))
-                .addMethod(ServedMethod.of(
-                        MaintenanceGrpc.getDefragmentMethod(), new Unary<>(this::defragment, interceptor)))
-                .addMethod(ServedMethod.of(MaintenanceGrpc.getHashMethod(), new Unary<>(this::hash, interceptor)))
-                .addMethod(ServedMethod.of(
-                        MaintenanceGrpc.getHashKVMethod(), new Unary<>(this::hashKeyValues, interceptor)))
-                .addMethod(ServedMethod.of(
-                        MaintenanceGrpc.getSnapshotMethod(), (call, headers) -> snapshot(call, headers, interceptor)))
-                .addMethod(ServedMethod.of(
-                        MaintenanceGrpc.getMoveLeaderMethod(), Unary.forAdmins(this::moveLeader, interceptor)))
+        return new ServiceBuilder(MaintenanceGrpc.SERVICE_NAME, interceptor)
+                .unary(MaintenanceGrpc.getAlarmMethod(), this::alarm)
+                .unary(MaintenanceGrpc.getStatusMethod(), this::status)
+                .unary(MaintenanceGrpc.getDefragmentMethod(), this::defragment)
+                .unary(MaintenanceGrpc.getHashMethod(), this::hash)
+                .unary(MaintenanceGrpc.getHashKVMethod(), this::hashKeyValues)
+                .add(MaintenanceGrpc.getSnapshotMethod(), (call, headers) -> snapshot(call, headers, interceptor))
+                .forAdmins(MaintenanceGrpc.getMoveLeaderMethod(), this::moveLeader)
                 .build();
     }
 

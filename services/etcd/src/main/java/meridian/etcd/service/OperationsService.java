@@ -7,28 +7,23 @@ import meridian.component.Operations;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.protocol.OperationReport;
 import meridian.protocol.OperationsGrpc;
 
 /** Status, upgrades and the components' operations. */
 public record OperationsService(Operations operations) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(OperationsGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(
-                        OperationsGrpc.getInspectMethod(),
-                        new Unary<>((context, _) -> runForUser(context, Operations.INSPECT, "{}"), interceptor)))
-                .addMethod(ServedMethod.of(
+        return new ServiceBuilder(OperationsGrpc.SERVICE_NAME, interceptor)
+                .unary(OperationsGrpc.getInspectMethod(), (context, _) -> runForUser(context, Operations.INSPECT, "{}"))
+                .forAdmins(
                         OperationsGrpc.getFinishUpgradeMethod(),
-                        Unary.forAdmins((context, _) -> run(context, Operations.FINISH_UPGRADE, "{}"), interceptor)))
-                .addMethod(ServedMethod.of(
+                        (context, _) -> run(context, Operations.FINISH_UPGRADE, "{}"))
+                .unary(
                         OperationsGrpc.getRunMethod(),
-                        new Unary<>(
-                                (context, request) -> operations.isForUsers(request.getName())
-                                        ? runForUser(context, request.getName(), request.getJson())
-                                        : context.asAdmin(() -> run(context, request.getName(), request.getJson())),
-                                interceptor)))
+                        (context, request) -> operations.isForUsers(request.getName())
+                                ? runForUser(context, request.getName(), request.getJson())
+                                : context.asAdmin(() -> run(context, request.getName(), request.getJson())))
                 .build();
     }
 

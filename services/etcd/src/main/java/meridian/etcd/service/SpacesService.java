@@ -6,8 +6,7 @@ import meridian.base.Outcome;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.ServedMethod;
-import meridian.etcd.Unary;
+import meridian.etcd.ServiceBuilder;
 import meridian.protocol.SpaceChanged;
 import meridian.protocol.SpacesGrpc;
 import meridian.protocol.SurveyResponse;
@@ -17,50 +16,32 @@ import meridian.store.Reply;
 /** Creates, shows and deletes spaces. */
 public record SpacesService(Spaces spaces) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        return ServerServiceDefinition.builder(SpacesGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(
-                        SpacesGrpc.getCreateSpaceMethod(),
-                        Unary.forAdmins(
-                                (_, request) -> {
-                                    requireOfClients(request.getName());
-                                    return changed(spaces.create(request));
-                                },
-                                interceptor)))
-                .addMethod(ServedMethod.of(
-                        SpacesGrpc.getDeleteSpaceMethod(),
-                        Unary.forAdmins(
-                                (_, request) -> {
-                                    requireOfClients(request.getName());
-                                    return changed(spaces.delete(request.getName()));
-                                },
-                                interceptor)))
-                .addMethod(ServedMethod.of(
+        return new ServiceBuilder(SpacesGrpc.SERVICE_NAME, interceptor)
+                .forAdmins(SpacesGrpc.getCreateSpaceMethod(), (_, request) -> {
+                    requireOfClients(request.getName());
+                    return changed(spaces.create(request));
+                })
+                .forAdmins(SpacesGrpc.getDeleteSpaceMethod(), (_, request) -> {
+                    requireOfClients(request.getName());
+                    return changed(spaces.delete(request.getName()));
+                })
+                .forAdmins(
                         SpacesGrpc.getSetHomeMethod(),
-                        Unary.forAdmins(
-                                (_, request) -> changed(
-                                        request.getKey().isEmpty()
-                                                ? spaces.setHome(request.getName(), request.getHome())
-                                                : spaces.setHome(
-                                                        request.getName(),
-                                                        ByteStrings.toBytes(request.getKey()),
-                                                        request.getHome())),
-                                interceptor)))
-                .addMethod(ServedMethod.of(
-                        SpacesGrpc.getSetReadLeasesMethod(),
-                        Unary.forAdmins(
-                                (_, request) -> {
-                                    requireOfClients(request.getName());
-                                    return changed(spaces.setReadLeases(request.getName(), request.getEnabled()));
-                                },
-                                interceptor)))
-                .addMethod(ServedMethod.of(
+                        (_, request) -> changed(
+                                request.getKey().isEmpty()
+                                        ? spaces.setHome(request.getName(), request.getHome())
+                                        : spaces.setHome(
+                                                request.getName(),
+                                                ByteStrings.toBytes(request.getKey()),
+                                                request.getHome())))
+                .forAdmins(SpacesGrpc.getSetReadLeasesMethod(), (_, request) -> {
+                    requireOfClients(request.getName());
+                    return changed(spaces.setReadLeases(request.getName(), request.getEnabled()));
+                })
+                .forAdmins(
                         SpacesGrpc.getSplitShardMethod(),
-                        Unary.forAdmins(
-                                (_, request) ->
-                                        changed(spaces.split(request.getName(), ByteStrings.toBytes(request.getKey()))),
-                                interceptor)))
-                .addMethod(ServedMethod.of(
-                        SpacesGrpc.getSurveyMethod(), new Unary<>((context, _) -> survey(context), interceptor)))
+                        (_, request) -> changed(spaces.split(request.getName(), ByteStrings.toBytes(request.getKey()))))
+                .unary(SpacesGrpc.getSurveyMethod(), (context, _) -> survey(context))
                 .build();
     }
 

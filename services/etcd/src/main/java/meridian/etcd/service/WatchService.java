@@ -16,7 +16,7 @@ import meridian.etcd.EtcdConfig;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.EtcdLimits;
 import meridian.etcd.RequestListener;
-import meridian.etcd.ServedMethod;
+import meridian.etcd.ServiceBuilder;
 import meridian.server.EventLoops;
 
 /** etcd's Watch service: the state shared by all streams. */
@@ -47,8 +47,8 @@ public final class WatchService {
     }
 
     public ServerServiceDefinition definition() {
-        return ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
-                .addMethod(ServedMethod.of(WatchGrpc.getWatchMethod(), this::open))
+        return new ServiceBuilder(WatchGrpc.SERVICE_NAME, interceptor)
+                .add(WatchGrpc.getWatchMethod(), this::open)
                 .build();
     }
 
