@@ -1,6 +1,5 @@
 package meridian.access;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -179,8 +178,7 @@ public final class AccessCodec {
     }
 
     public static void writeRole(ByteWriter writer, Access.Role role) {
-        writer.varint(role.permissions().size());
-        role.permissions().forEach(permission -> writePermission(writer, permission));
+        writer.list(role.permissions(), permission -> writePermission(writer, permission));
     }
 
     public static Access.Role readRole(String name, ByteReader reader) {
@@ -188,12 +186,7 @@ public final class AccessCodec {
     }
 
     private static <T> List<T> list(ByteReader reader, Function<ByteReader, T> element) {
-        int count = reader.count();
-        List<T> all = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            all.add(element.apply(reader));
-        }
-        return all;
+        return reader.list(() -> element.apply(reader));
     }
 
     /** Without the id, which is part of the row key. */

@@ -2,7 +2,6 @@ package meridian.access;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -12,6 +11,7 @@ import java.util.regex.Pattern;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Clock;
+import meridian.base.Hashes;
 import meridian.base.Randomness;
 
 /**
@@ -48,11 +48,7 @@ public final class ApiTokens {
 
     /** Hashes the whole text, so that only one encoding is valid. */
     public static Bytes hash(String secret) {
-        try {
-            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return Bytes.wrap(Hashes.sha256().digest(secret.getBytes(StandardCharsets.UTF_8)));
     }
 
     public static boolean isSpelledLikeOne(String secret) {

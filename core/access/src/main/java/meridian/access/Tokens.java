@@ -1,6 +1,5 @@
 package meridian.access;
 
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -9,12 +8,11 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Clock;
+import meridian.base.Hashes;
 import meridian.base.LruMap;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -32,7 +30,6 @@ public final class Tokens {
     private static final int VERSION = 1;
     private static final int SIGNATURE_BYTES = 32;
     private static final int LENGTH_MAX = 4096;
-    private static final String ALGORITHM = "HmacSHA256";
 
     private final Duration timeToLive;
     private final Clock clock;
@@ -178,12 +175,6 @@ public final class Tokens {
     }
 
     private static byte[] sign(Bytes key, byte[] content) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.array(), ALGORITHM));
-            return mac.doFinal(content);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
-        }
+        return Hashes.hmacSha256(key.array()).doFinal(content);
     }
 }

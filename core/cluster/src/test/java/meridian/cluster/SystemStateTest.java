@@ -89,10 +89,7 @@ class SystemStateTest {
                     RangeQuery.SortOrder.NONE,
                     false,
                     true,
-                    0,
-                    0,
-                    0,
-                    0,
+                    RangeQuery.Bounds.NONE,
                     false);
             assertThat(state.await(client.read(count)).count()).isOne();
             assertThat(state.await(client.read(RangeQuery.of(KeyRange.single(SystemKeys.key("test/secret")))))

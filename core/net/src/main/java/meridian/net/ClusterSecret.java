@@ -1,11 +1,11 @@
 package meridian.net;
 
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.base.Randomness;
 
 /** The cluster's shared secret. It is never sent: each side proves possession by challenge-response. */
@@ -47,15 +47,10 @@ final class ClusterSecret {
                 .u64(hello.incarnation())
                 .u64(hello.latestDial())
                 .toArray();
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(head);
-            mac.update(accepted);
-            return mac.doFinal(dialled);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
-        }
+        Mac mac = Hashes.hmac(key);
+        mac.update(head);
+        mac.update(accepted);
+        return mac.doFinal(dialled);
     }
 
     boolean isProof(byte[] given, Side side, Hello hello, byte[] accepted, byte[] dialled) {

@@ -54,13 +54,12 @@ final class Codec {
     }
 
     private static void commands(ByteWriter out, List<Command> commands) {
-        out.varint(commands.size());
-        for (Command command : commands) {
-            out.u64(command.session())
-                    .varint(command.number())
-                    .varint(command.number() - command.settledBelow())
-                    .bytes(command.body());
-        }
+        out.list(
+                commands,
+                command -> out.u64(command.session())
+                        .varint(command.number())
+                        .varint(command.number() - command.settledBelow())
+                        .bytes(command.body()));
     }
 
     private static List<Command> commands(ByteReader in) {
@@ -85,12 +84,7 @@ final class Codec {
     static List<Outcome<Applied>> outcomes(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         requireFormat(in);
-        int count = in.count();
-        List<Outcome<Applied>> outcomes = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            outcomes.add(Outcome.read(in, Codec::applied));
-        }
-        return outcomes;
+        return in.list(() -> Outcome.read(in, Codec::applied));
     }
 
     private static void applied(ByteWriter out, Applied applied) {

@@ -229,8 +229,7 @@ record Catalogue(
         ByteWriter out =
                 new ByteWriter(1 << 10).u8(FORMAT).text(home).varint(lastNumber).varint(sites.size());
         sites.forEach(site -> out.text(site.node().name()).text(site.region()).text(site.zone()));
-        out.varint(spaces.size());
-        spaces.forEach(space -> space.write(out));
+        out.list(spaces, space -> space.write(out));
         out.list(
                 deletions,
                 each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));

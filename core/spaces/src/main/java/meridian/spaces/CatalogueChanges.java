@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import static meridian.component.application.Declaration.require;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -410,12 +412,6 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private static Space find(String name, Catalogue catalogue) {
         require(!name.equals(Spaces.DEFAULT), "the default space always exists");
         return catalogue.space(name).orElseThrow(() -> new IllegalArgumentException("there is no space " + name));
-    }
-
-    private static void require(boolean condition, String errorMessage) {
-        if (!condition) {
-            throw new IllegalArgumentException(errorMessage);
-        }
     }
 
     private CompletableFuture<Reply<Boolean>> change(UnaryOperator<Catalogue> change, int attempts) {

@@ -7,7 +7,6 @@ import meridian.base.KeyRange;
  *
  * @param revision the revision to read at, or 0 for the newest
  * @param limit the maximum number of keys, or 0 for all; the count in the result ignores it
- * @param minMod omit keys with a smaller modification revision; 0 for no bound, as in the next three
  * @param serializable read this node's applied state, without contacting the leader
  */
 public record RangeQuery(
@@ -18,11 +17,13 @@ public record RangeQuery(
         SortOrder sortOrder,
         boolean keysOnly,
         boolean countOnly,
-        long minMod,
-        long maxMod,
-        long minCreate,
-        long maxCreate,
+        Bounds bounds,
         boolean serializable) {
+    /** Only keys whose modification and creation revisions lie within these bounds are returned. 0 stands for no bound. */
+    public record Bounds(long minMod, long maxMod, long minCreate, long maxCreate) {
+        public static final Bounds NONE = new Bounds(0, 0, 0, 0);
+    }
+
     /** The sort field. */
     public enum SortTarget {
         KEY,
@@ -41,7 +42,7 @@ public record RangeQuery(
 
     /** The whole range at the newest revision. */
     public static RangeQuery of(KeyRange range) {
-        return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, false, false, 0, 0, 0, 0, false);
+        return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, false, false, Bounds.NONE, false);
     }
 
     public boolean isInKeyOrder() {
@@ -49,82 +50,25 @@ public record RangeQuery(
     }
 
     public RangeQuery returning(boolean onlyKeys, boolean onlyCount) {
-        return new RangeQuery(
-                range,
-                revision,
-                limit,
-                sortTarget,
-                sortOrder,
-                onlyKeys,
-                onlyCount,
-                minMod,
-                maxMod,
-                minCreate,
-                maxCreate,
-                serializable);
+        return new RangeQuery(range, revision, limit, sortTarget, sortOrder, onlyKeys, onlyCount, bounds, serializable);
     }
 
     public RangeQuery withLimit(long newLimit) {
         return new RangeQuery(
-                range,
-                revision,
-                newLimit,
-                sortTarget,
-                sortOrder,
-                keysOnly,
-                countOnly,
-                minMod,
-                maxMod,
-                minCreate,
-                maxCreate,
-                serializable);
+                range, revision, newLimit, sortTarget, sortOrder, keysOnly, countOnly, bounds, serializable);
     }
 
     public RangeQuery over(KeyRange newRange) {
         return new RangeQuery(
-                newRange,
-                revision,
-                limit,
-                sortTarget,
-                sortOrder,
-                keysOnly,
-                countOnly,
-                minMod,
-                maxMod,
-                minCreate,
-                maxCreate,
-                serializable);
+                newRange, revision, limit, sortTarget, sortOrder, keysOnly, countOnly, bounds, serializable);
     }
 
     public RangeQuery at(long newRevision) {
         return new RangeQuery(
-                range,
-                newRevision,
-                limit,
-                sortTarget,
-                sortOrder,
-                keysOnly,
-                countOnly,
-                minMod,
-                maxMod,
-                minCreate,
-                maxCreate,
-                serializable);
+                range, newRevision, limit, sortTarget, sortOrder, keysOnly, countOnly, bounds, serializable);
     }
 
     public RangeQuery asSerializable() {
-        return new RangeQuery(
-                range,
-                revision,
-                limit,
-                sortTarget,
-                sortOrder,
-                keysOnly,
-                countOnly,
-                minMod,
-                maxMod,
-                minCreate,
-                maxCreate,
-                true);
+        return new RangeQuery(range, revision, limit, sortTarget, sortOrder, keysOnly, countOnly, bounds, true);
     }
 }

@@ -136,10 +136,7 @@ public final class RandomCommands {
                 randomness.pick(EnumCodes.SORT_ORDER.inOrder()),
                 randomness.chance(0.2),
                 randomness.chance(0.2),
-                bound(),
-                bound(),
-                bound(),
-                bound(),
+                new RangeQuery.Bounds(bound(), bound(), bound(), bound()),
                 false);
     }
 

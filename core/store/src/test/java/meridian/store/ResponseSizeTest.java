@@ -95,7 +95,7 @@ class ResponseSizeTest {
 
     private static RangeQuery keysOnly(RangeQuery query) {
         return new RangeQuery(
-                query.range(), 0, 0, query.sortTarget(), query.sortOrder(), true, false, 0, 0, 0, 0, false);
+                query.range(), 0, 0, query.sortTarget(), query.sortOrder(), true, false, RangeQuery.Bounds.NONE, false);
     }
 
     @Test

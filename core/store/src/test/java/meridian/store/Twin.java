@@ -159,10 +159,14 @@ public final class Twin {
             return new Result.Read(List.of(), all.size(), false);
         }
         List<KeyValue> wanted = all.stream()
-                .filter(it -> query.minMod() == 0 || it.modRevision() >= query.minMod())
-                .filter(it -> query.maxMod() == 0 || it.modRevision() <= query.maxMod())
-                .filter(it -> query.minCreate() == 0 || it.createRevision() >= query.minCreate())
-                .filter(it -> query.maxCreate() == 0 || it.createRevision() <= query.maxCreate())
+                .filter(it -> query.bounds().minMod() == 0
+                        || it.modRevision() >= query.bounds().minMod())
+                .filter(it -> query.bounds().maxMod() == 0
+                        || it.modRevision() <= query.bounds().maxMod())
+                .filter(it -> query.bounds().minCreate() == 0
+                        || it.createRevision() >= query.bounds().minCreate())
+                .filter(it -> query.bounds().maxCreate() == 0
+                        || it.createRevision() <= query.bounds().maxCreate())
                 .sorted(order(query))
                 .toList();
         boolean more = query.limit() > 0 && wanted.size() > query.limit();

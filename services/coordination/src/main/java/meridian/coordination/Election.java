@@ -46,10 +46,7 @@ public final class Election {
                 RangeQuery.SortOrder.ASCENDING,
                 false,
                 false,
-                0,
-                0,
-                0,
-                0,
+                RangeQuery.Bounds.NONE,
                 false);
         return store.read(first)
                 .thenApply(reply -> reply.map(read -> read.keyValues().stream().findFirst()));

@@ -59,10 +59,6 @@ final class QueuedResource {
         return config.attempts();
     }
 
-    void soon(Runnable action) {
-        threads.later(config.retryPause(), action);
-    }
-
     static Hold hold(Ticket ticket, long lease, AcquireMode mode) {
         return new Hold(
                 ticket.key(),

@@ -3,7 +3,6 @@ package meridian.kafka;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.security.NodeCredential;
 import meridian.kafka.security.PasswordCheck;
@@ -233,12 +233,8 @@ final class BrokerSettings {
 
     /** Brokers send each other a password, which must differ from the secret that nodes only prove to know. */
     private static String derived(Bytes secret) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update("kafka brokers of this cluster".getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(digest.digest(secret.array()));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        MessageDigest digest = Hashes.sha256();
+        digest.update("kafka brokers of this cluster".getBytes(StandardCharsets.US_ASCII));
+        return HexFormat.of().formatHex(digest.digest(secret.array()));
     }
 }

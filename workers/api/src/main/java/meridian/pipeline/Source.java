@@ -1,15 +1,14 @@
 package meridian.pipeline;
 
 import java.io.Serializable;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -48,13 +47,7 @@ public record Source(
         private static final int VISIBLE_CHARACTERS = 4;
 
         public static Mac hmac(String key) {
-            try {
-                Mac mac = Mac.getInstance("HmacSHA256");
-                mac.init(new SecretKeySpec(Bytes.utf8(key).array(), mac.getAlgorithm()));
-                return mac;
-            } catch (GeneralSecurityException e) {
-                throw new IllegalStateException(e);
-            }
+            return Hashes.hmacSha256(Bytes.utf8(key).array());
         }
 
         public String apply(String text, Mac hmac) {

@@ -32,11 +32,6 @@ public record ClusterView(
         return node(seenFrom).orElseGet(() -> NodeView.neverSeen(seenFrom, ""));
     }
 
-    /** The leader, if there is one. */
-    Optional<NodeView> leader() {
-        return node(self().text("leader"));
-    }
-
     List<String> members(boolean learners) {
         List<String> found = new ArrayList<>();
         for (JsonNode member : self().facts().path("members")) {

@@ -182,8 +182,14 @@ public final class RangeReader {
     }
 
     private boolean isWanted(Version version) {
-        return isWithin(version.revision(), query.minMod(), query.maxMod())
-                && isWithin(version.keyValue().createRevision(), query.minCreate(), query.maxCreate());
+        return isWithin(
+                        version.revision(),
+                        query.bounds().minMod(),
+                        query.bounds().maxMod())
+                && isWithin(
+                        version.keyValue().createRevision(),
+                        query.bounds().minCreate(),
+                        query.bounds().maxCreate());
     }
 
     private static boolean isWithin(long revision, long min, long max) {

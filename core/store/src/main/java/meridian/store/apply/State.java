@@ -1,7 +1,6 @@
 package meridian.store.apply;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -155,18 +154,9 @@ public record State(
                 reader.varint(),
                 reader.varint(),
                 reader.text(),
-                readAlarms(reader),
+                reader.list(() -> StoreCodec.readAlarm(reader)),
                 ResultCodec.readUnstarted(reader),
                 reader.number(),
                 catalogue);
-    }
-
-    private static List<Store.Alarm> readAlarms(ByteReader reader) {
-        int count = reader.count();
-        List<Store.Alarm> alarms = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            alarms.add(StoreCodec.readAlarm(reader));
-        }
-        return alarms;
     }
 }

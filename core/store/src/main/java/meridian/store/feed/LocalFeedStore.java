@@ -68,7 +68,15 @@ public record LocalFeedStore(Store store) implements FeedStore {
 
     private static RangeQuery keys(KeyRange range, long revision, long limit, SortTarget order, long modRevisionMax) {
         return new RangeQuery(
-                range, revision, limit, order, SortOrder.NONE, true, false, 0, modRevisionMax, 0, 0, false);
+                range,
+                revision,
+                limit,
+                order,
+                SortOrder.NONE,
+                true,
+                false,
+                new RangeQuery.Bounds(0, modRevisionMax, 0, 0),
+                false);
     }
 
     /** One by one, because a page of large values would not fit into the node's memory. */

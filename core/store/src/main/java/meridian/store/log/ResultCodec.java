@@ -1,7 +1,6 @@
 package meridian.store.log;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -144,12 +143,7 @@ public final class ResultCodec {
         if (depth > TransactionCodec.NESTING_MAX) {
             throw new Malformed("results nested deeper than " + TransactionCodec.NESTING_MAX);
         }
-        int count = reader.count();
-        List<Result> results = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            results.add(readResult(reader, depth));
-        }
-        return results;
+        return reader.list(() -> readResult(reader, depth));
     }
 
     private static Result readResult(ByteReader reader, int depth) {
@@ -170,19 +164,11 @@ public final class ResultCodec {
     }
 
     private static void writeKeyValues(ByteWriter writer, List<KeyValue> keyValues) {
-        writer.varint(keyValues.size());
-        for (KeyValue keyValue : keyValues) {
-            writeKeyValue(writer, keyValue);
-        }
+        writer.list(keyValues, keyValue -> writeKeyValue(writer, keyValue));
     }
 
     private static List<KeyValue> readKeyValues(ByteReader reader) {
-        int count = reader.count();
-        List<KeyValue> keyValues = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            keyValues.add(readKeyValue(reader));
-        }
-        return keyValues;
+        return reader.list(() -> readKeyValue(reader));
     }
 
     public static void writeKeyValue(ByteWriter writer, KeyValue keyValue) {
@@ -208,32 +194,18 @@ public final class ResultCodec {
     }
 
     private static void writeAlarms(ByteWriter writer, List<Store.Alarm> alarms) {
-        writer.varint(alarms.size());
-        for (Store.Alarm alarm : alarms) {
-            StoreCodec.writeAlarm(writer, alarm);
-        }
+        writer.list(alarms, alarm -> StoreCodec.writeAlarm(writer, alarm));
     }
 
     public static void writeUnstarted(ByteWriter writer, List<UnstartedMember> members) {
-        writer.varint(members.size());
-        members.forEach(member -> StoreCodec.writeUnstarted(writer, member));
+        writer.list(members, member -> StoreCodec.writeUnstarted(writer, member));
     }
 
     public static List<UnstartedMember> readUnstarted(ByteReader reader) {
-        int count = reader.count();
-        List<UnstartedMember> members = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            members.add(StoreCodec.readUnstarted(reader));
-        }
-        return members;
+        return reader.list(() -> StoreCodec.readUnstarted(reader));
     }
 
     private static List<Store.Alarm> readAlarms(ByteReader reader) {
-        int count = reader.count();
-        List<Store.Alarm> alarms = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            alarms.add(StoreCodec.readAlarm(reader));
-        }
-        return alarms;
+        return reader.list(() -> StoreCodec.readAlarm(reader));
     }
 }

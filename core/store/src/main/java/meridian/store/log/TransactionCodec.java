@@ -34,10 +34,7 @@ public final class TransactionCodec {
     private TransactionCodec() {}
 
     static void write(ByteWriter writer, Transaction transaction) {
-        writer.varint(transaction.comparisons().size());
-        for (Comparison comparison : transaction.comparisons()) {
-            writeComparison(writer, comparison);
-        }
+        writer.list(transaction.comparisons(), comparison -> writeComparison(writer, comparison));
         writeSteps(writer, transaction.then());
         writeSteps(writer, transaction.otherwise());
     }
@@ -113,12 +110,7 @@ public final class TransactionCodec {
     }
 
     private static List<Operation> readSteps(ByteReader reader, int depth) {
-        int count = reader.count();
-        List<Operation> steps = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-            steps.add(readStep(reader, depth));
-        }
-        return steps;
+        return reader.list(() -> readStep(reader, depth));
     }
 
     private static Operation readStep(ByteReader reader, int depth) {
@@ -161,10 +153,10 @@ public final class TransactionCodec {
         writer.varint(query.revision()).varint(query.limit());
         EnumCodes.SORT_TARGET.write(writer, query.sortTarget());
         EnumCodes.SORT_ORDER.write(writer, query.sortOrder());
-        writer.varint(query.minMod())
-                .varint(query.maxMod())
-                .varint(query.minCreate())
-                .varint(query.maxCreate());
+        writer.varint(query.bounds().minMod())
+                .varint(query.bounds().maxMod())
+                .varint(query.bounds().minCreate())
+                .varint(query.bounds().maxCreate());
     }
 
     public static RangeQuery readQuery(ByteReader reader) {
@@ -177,10 +169,7 @@ public final class TransactionCodec {
                 EnumCodes.SORT_ORDER.read(reader),
                 (flags & KEYS_ONLY) != 0,
                 (flags & COUNT_ONLY) != 0,
-                reader.varint(),
-                reader.varint(),
-                reader.varint(),
-                reader.varint(),
+                new RangeQuery.Bounds(reader.varint(), reader.varint(), reader.varint(), reader.varint()),
                 (flags & SERIALIZABLE) != 0);
     }
 

@@ -76,10 +76,6 @@ public final class BatchBuilder {
         count = 0;
     }
 
-    int count() {
-        return count;
-    }
-
     byte[] toArray() {
         for (int i = 0; i < Integer.BYTES; i++) {
             array[COUNT_OFFSET + i] = (byte) (count >>> (8 * i));

@@ -231,11 +231,6 @@ public final class Database {
         }
     }
 
-    /** Cancels background work, which closing would otherwise wait for. */
-    void stopBackgroundWork() {
-        rocks.cancelAllBackgroundWork(true);
-    }
-
     private ColumnFamilyHandle handle(ColumnFamily family) {
         return families.get(BatchBuilder.place(family));
     }

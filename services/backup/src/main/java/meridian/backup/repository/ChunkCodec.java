@@ -2,17 +2,15 @@ package meridian.backup.repository;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Optional;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import meridian.base.Bytes;
 import meridian.base.Encryption;
+import meridian.base.Hashes;
 
 /** Names, compresses and encrypts chunks. For one thread. */
 final class ChunkCodec {
-    private static final String HMAC = "HmacSHA256";
     private static final int ID_BYTES = 16;
     private static final int LEVEL = 1;
 
@@ -24,12 +22,7 @@ final class ChunkCodec {
 
     ChunkCodec(Encryption encryption) {
         this.encryption = encryption;
-        try {
-            this.mac = Mac.getInstance(HMAC);
-            mac.init(new SecretKeySpec(encryption.derive("backup chunk ids"), HMAC));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has " + HMAC, e);
-        }
+        this.mac = Hashes.hmacSha256(encryption.derive("backup chunk ids"));
     }
 
     Bytes id(byte[] plaintext) {

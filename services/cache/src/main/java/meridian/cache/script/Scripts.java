@@ -3,8 +3,6 @@ package meridian.cache.script;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -16,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.base.Hashes;
 import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
@@ -116,11 +115,7 @@ final class Scripts {
     }
 
     static String digest(byte[] text) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
-        }
+        return HexFormat.of().formatHex(Hashes.named("SHA-1").digest(text));
     }
 
     /** Returns the digest by which the script can be called. */

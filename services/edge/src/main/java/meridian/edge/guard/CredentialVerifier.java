@@ -2,7 +2,6 @@ package meridian.edge.guard;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -17,6 +16,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.base.Randomness;
 import meridian.edge.request.Reply;
 import meridian.server.Tasks;
@@ -59,7 +59,7 @@ final class CredentialVerifier implements AutoCloseable {
                 Tasks.threads("edge-" + name + "-"));
         threads.allowCoreThreadTimeOut(true);
         SecretKeySpec key = new SecretKeySpec(random(randomness), HMAC);
-        this.hmacs = ThreadLocal.withInitial(() -> hmac(key));
+        this.hmacs = ThreadLocal.withInitial(() -> Hashes.hmac(key));
     }
 
     private static byte[] random(Randomness randomness) {
@@ -68,16 +68,6 @@ final class CredentialVerifier implements AutoCloseable {
             key.u64(randomness.nextLong());
         }
         return key.toArray();
-    }
-
-    private static Mac hmac(SecretKeySpec key) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(key);
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + HMAC, e);
-        }
     }
 
     /**

@@ -36,10 +36,6 @@ final class ServiceEndpoint {
         return stats;
     }
 
-    boolean isWell() {
-        return well;
-    }
-
     boolean isDrained() {
         return drained;
     }

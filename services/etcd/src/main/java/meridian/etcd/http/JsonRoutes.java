@@ -71,10 +71,6 @@ public final class JsonRoutes {
         boolean takesStream() {
             return !method.getMethodDescriptor().getType().clientSendsOneMessage();
         }
-
-        boolean isStreaming() {
-            return !method.getMethodDescriptor().getType().serverSendsOneMessage();
-        }
     }
 
     public JsonRoutes(List<ServerServiceDefinition> services) {

@@ -3,9 +3,8 @@ package meridian.etcd.service;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import meridian.base.Address;
+import meridian.base.Hashes;
 import meridian.base.NodeId;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
@@ -81,12 +80,8 @@ public final class Identity {
     }
 
     private static long number(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            long number = ByteBuffer.wrap(hash).getLong();
-            return number == UNKNOWN ? 1 : number;
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] hash = Hashes.sha256().digest(text.getBytes(StandardCharsets.UTF_8));
+        long number = ByteBuffer.wrap(hash).getLong();
+        return number == UNKNOWN ? 1 : number;
     }
 }

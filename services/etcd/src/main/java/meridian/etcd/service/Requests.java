@@ -34,10 +34,11 @@ final class Requests {
                 sortOrder(request),
                 request.getKeysOnly(),
                 request.getCountOnly(),
-                request.getMinModRevision(),
-                request.getMaxModRevision(),
-                request.getMinCreateRevision(),
-                request.getMaxCreateRevision(),
+                new RangeQuery.Bounds(
+                        request.getMinModRevision(),
+                        request.getMaxModRevision(),
+                        request.getMinCreateRevision(),
+                        request.getMaxCreateRevision()),
                 request.getSerializable());
     }
 

@@ -13,12 +13,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import meridian.access.AccessChange;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Hashes;
 import meridian.store.KeyValue;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
@@ -60,7 +60,7 @@ public final class EtcdSnapshot {
         if (reader.end() > end) {
             throw new BrokenSnapshot(file, "it is cut off");
         }
-        MessageDigest sha = sha256();
+        MessageDigest sha = Hashes.sha256();
         for (long offset = 0; offset < end; offset += CHUNK) {
             sha.update(disk.read(file, offset, (int) Math.min(CHUNK, end - offset)));
         }
@@ -69,14 +69,6 @@ public final class EtcdSnapshot {
             throw new BrokenSnapshot(file, "its content does not match its checksum");
         }
         return digest;
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 
     /** Exports all client data. */
@@ -106,7 +98,7 @@ public final class EtcdSnapshot {
      * data anyway.
      */
     private static Bytes tokenKey(byte[] digest) {
-        MessageDigest sha = sha256();
+        MessageDigest sha = Hashes.sha256();
         sha.update("what signs tokens".getBytes(StandardCharsets.UTF_8));
         return Bytes.wrap(sha.digest(digest));
     }

@@ -21,6 +21,7 @@ import meridian.access.AccessChange;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Hashes;
 import meridian.etcd.service.EtcdPermission;
 import meridian.store.KeyValue;
 import meridian.store.Store;
@@ -180,7 +181,7 @@ public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
 
     private void writeFile() {
         Path draft = file.resolveSibling(file.getFileName() + ".part");
-        MessageDigest sha = EtcdSnapshot.sha256();
+        MessageDigest sha = Hashes.sha256();
         try (Disk.Appender appender = disk.create(draft)) {
             disk.hide(draft);
             bolt.finish(piece -> {

@@ -66,10 +66,7 @@ class RequestsTest {
                         RangeQuery.SortOrder.DESCENDING,
                         true,
                         true,
-                        3,
-                        4,
-                        5,
-                        6,
+                        new RangeQuery.Bounds(3, 4, 5, 6),
                         true));
     }
 

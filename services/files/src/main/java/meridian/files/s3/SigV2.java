@@ -1,13 +1,12 @@
 package meridian.files.s3;
 
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.util.Base64;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import meridian.base.Hashes;
 
 /** AWS Signature Version 2, which boto3 uses for presigned URLs and forms by default. It does not sign the body. */
 final class SigV2 {
@@ -58,12 +57,8 @@ final class SigV2 {
     }
 
     static String sign(String secret, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA1");
-            mac.init(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA1"));
-            return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.ISO_8859_1)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has HMAC-SHA1", e);
-        }
+        return Base64.getEncoder()
+                .encodeToString(Hashes.hmac(new SecretKeySpec(secret.getBytes(StandardCharsets.UTF_8), "HmacSHA1"))
+                        .doFinal(text.getBytes(StandardCharsets.ISO_8859_1)));
     }
 }

@@ -99,20 +99,20 @@ public final class Bridges implements AutoCloseable {
     public boolean create(UserApi.Request request, Bridge given) {
         Bridge bridge = new Bridge(given.name(), given.subject(), given.topic(), given.toTopic(), request.owner());
         Subject subject = Subject.of(bridge.subject());
-        require(
+        Refusal.unless(
                 bridge.name().matches("[\\w.-]{1,64}"),
                 "A bridge's name has up to 64 letters, digits, dots, dashes and underscores.");
-        require(
+        Refusal.unless(
                 bridge.toTopic() ? subject.isValidPattern() : subject.isValidLiteral(),
                 "The subject is invalid. Wildcards are allowed only with --to-topic.");
         request.require(bridge.name(), UserApi.denial(request.user(), bridge.permissions()));
         Topics topics = bridge.topics(node);
-        require(topics.list().containsKey(bridge.topic()), "There is no topic \"" + bridge.topic() + "\".");
+        Refusal.unless(topics.list().containsKey(bridge.topic()), "There is no topic \"" + bridge.topic() + "\".");
         Map<Integer, Long> ends = new HashMap<>();
         topics.ranges(bridge.topic(), 0).forEach((partition, range) -> ends.put(partition, range.end()));
         node.state().update(txn -> {
-            require(row(bridge.name()).get(txn).isEmpty(), "Bridge \"" + bridge.name() + "\" exists already.");
-            require(
+            Refusal.unless(row(bridge.name()).get(txn).isEmpty(), "Bridge \"" + bridge.name() + "\" exists already.");
+            Refusal.unless(
                     txn.scan(KeyRange.prefix(Bytes.utf8(BRIDGES)), BRIDGES_MAX).size() < BRIDGES_MAX,
                     "A cluster has at most " + BRIDGES_MAX + " bridges.");
             row(bridge.name()).put(txn, bridge);
@@ -151,12 +151,6 @@ public final class Bridges implements AutoCloseable {
         return row("").below().values().stream()
                 .filter(each ->
                         UserApi.denial(request.user(), each.permissions()).isEmpty());
-    }
-
-    private static void require(boolean condition, String error) {
-        if (!condition) {
-            throw new Refusal(error);
-        }
     }
 
     @Override

@@ -3,8 +3,7 @@ package meridian.time.ntp;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import meridian.base.Hashes;
 import meridian.time.Exchange;
 import meridian.time.Leap;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +31,9 @@ public record ReferenceInfo(int stratum, Leap leap, long rootDelay, int referenc
 
     /** An IPv4 address itself, or the start of an IPv6 address's hash (RFC 5905, 7.3). */
     private static int reference(InetAddress server) {
-        byte[] bytes = server instanceof Inet4Address ? server.getAddress() : hash(server.getAddress());
+        byte[] bytes = server instanceof Inet4Address
+                ? server.getAddress()
+                : Hashes.md5().digest(server.getAddress());
         return ByteBuffer.wrap(bytes).getInt();
-    }
-
-    private static byte[] hash(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("MD5").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JRE provides MD5, which NTP uses for reference ids", e);
-        }
     }
 }

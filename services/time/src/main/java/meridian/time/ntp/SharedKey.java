@@ -2,10 +2,10 @@ package meridian.time.ntp;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Locale;
+import meridian.base.Hashes;
 import meridian.time.nts.AesCmac;
 
 /** A symmetric key for authenticating NTP packets (RFC 5905, 7.3; RFC 8573). */
@@ -108,13 +108,9 @@ public final class SharedKey {
     }
 
     private byte[] digest(byte[] packet) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance(algorithm.digest);
-            digest.update(secret);
-            return digest.digest(packet);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + algorithm.digest, e);
-        }
+        MessageDigest digest = Hashes.named(algorithm.digest);
+        digest.update(secret);
+        return digest.digest(packet);
     }
 
     /** Without the secret. */

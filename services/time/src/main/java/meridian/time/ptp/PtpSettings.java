@@ -35,7 +35,6 @@ public record PtpSettings(
 
     static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1L << LOG_ANNOUNCE_INTERVAL);
     static final Duration ANNOUNCEMENTS_AWAITED = ANNOUNCE_INTERVAL.multipliedBy(ANNOUNCEMENTS_MISSED);
-    static final Duration SYNC_INTERVAL = Duration.ofSeconds(1L << LOG_SYNC_INTERVAL);
 
     public PtpSettings {
         masters = List.copyOf(masters);

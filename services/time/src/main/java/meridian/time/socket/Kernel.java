@@ -27,7 +27,6 @@ public final class Kernel {
     static final int SOL_SOCKET = 1;
     static final int SO_TIMESTAMPING = 37;
     static final int SO_REUSEADDR = 2;
-    static final int SO_BINDTODEVICE = 25;
     static final int IPPROTO_IP = 0;
     static final int IP_MULTICAST_IF = 32;
     static final int IP_MULTICAST_TTL = 33;
