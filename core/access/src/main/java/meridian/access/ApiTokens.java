@@ -21,17 +21,9 @@ import meridian.base.Randomness;
  * <p>Expiry is checked against this node's clock, as with {@link Tokens}: clock error shifts it by the same amount,
  * while a revocation takes effect immediately.
  */
-public final class ApiTokens {
+public record ApiTokens(Clock clock, Randomness randomness) {
     private static final int SECRET_BYTES = 32;
     private static final Pattern SPELLING = Pattern.compile("meridian_([0-9a-f]{16})_[A-Za-z0-9_-]{43}");
-
-    private final Clock clock;
-    private final Randomness randomness;
-
-    public ApiTokens(Clock clock, Randomness randomness) {
-        this.clock = clock;
-        this.randomness = randomness;
-    }
 
     /** A new token, which is invalid until its hash is in the state. */
     public ApiToken.Issued create(String user, String title, Duration timeToLive) {

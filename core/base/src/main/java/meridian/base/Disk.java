@@ -68,6 +68,12 @@ public interface Disk {
     /** Makes the file or folder owner-only, if the file system supports owners. */
     default void hide(Path path) {}
 
+    /** Creates the folder, and makes it owner-only. */
+    default void createPrivateFolder(Path folder) {
+        createFolders(folder);
+        hide(folder);
+    }
+
     /** Passes the file's content to the consumer in chunks. */
     default void copy(Path file, Consumer<byte[]> to) {
         int piece = 1 << 20;

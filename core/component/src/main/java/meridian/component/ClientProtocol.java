@@ -15,7 +15,9 @@ public interface ClientProtocol {
     String name();
 
     /** Formats an address in the way that the protocol's clients accept. */
-    String url(Address address, boolean tls);
+    default String url(Address address, boolean tls) {
+        return (tls ? "https://" : "http://") + address;
+    }
 
     /** Returns the environment variables that its clients usually read. */
     Map<String, String> variables(Target target);

@@ -17,15 +17,9 @@ import meridian.store.Result;
 import meridian.store.Store;
 
 /** Health check: a node is healthy if it can serve a linearizable read and has no alarm. */
-public final class HealthCheck {
+public record HealthCheck(Store store) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final RangeQuery QUERY = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
-
-    private final Store store;
-
-    public HealthCheck(Store store) {
-        this.store = store;
-    }
 
     /** Why this node is not healthy; empty if it is. */
     public CompletableFuture<Optional<String>> error() {

@@ -123,4 +123,19 @@ public final class HttpException extends RuntimeException {
             throw new HttpException(AdminResponse.BAD_REQUEST, "The request body is not JSON.");
         }
     }
+
+    /** Work that waits, and is interrupted only when the node stops. */
+    public interface Wait<T> {
+        T get() throws InterruptedException;
+    }
+
+    /** Returns the result of the work, or throws the error response for a node that is stopping. */
+    public static <T> T unlessStopping(Wait<T> work) {
+        try {
+            return work.get();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
+        }
+    }
 }

@@ -46,7 +46,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 "Encryption at rest. It is chosen when a cluster is created or restored, and is the same on all nodes.");
         AuditConfig audit = file.group("audit", AuditConfig::read, "The audit log, `audit.jsonl` in the data folder.");
         NodeConfig.Raft raft = file.group("raft", ConfigSections::readRaft, "Consensus and the replicated log.");
-        LinkLimits net = file.group("net", ConfigSections::readNet, "The links between the nodes.");
+        LinkLimits net = file.group("net", LinkLimits::read, "The links between the nodes.");
         NodeConfig.Links links = file.group("links", ConfigSections::readLinks, "Network fault simulation.");
         NodeConfig.Log log = file.group("log", ConfigSections::readLog, "The node's log.");
         return new NodeConfig(
@@ -75,10 +75,6 @@ record ConfigSections(List<Component<?>> components, String text) {
                 RaftConfig.Limits.read(fields),
                 fields.value(
                         "appends-in-flight", Kinds.COUNT, "8", "Maximum number of in-flight appends per follower."));
-    }
-
-    private static LinkLimits readNet(Fields fields) {
-        return LinkLimits.read(fields);
     }
 
     private static NodeConfig.Self readSelf(Fields fields) {

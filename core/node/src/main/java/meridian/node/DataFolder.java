@@ -62,18 +62,13 @@ public final class DataFolder implements AutoCloseable {
         try {
             Identity identity =
                     identify(path, new Identity(cluster, node, randomness.nextLong(), encryption.keyId()), disk);
-            List.of(RAFT, STORE).forEach(name -> hide(path.resolve(name), disk));
+            // These folders contain all keys and the token signing secret.
+            List.of(RAFT, STORE).forEach(name -> disk.createPrivateFolder(path.resolve(name)));
             return new DataFolder(path, identity, encryption, lock);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
         }
-    }
-
-    /** The folder contains all keys and the token signing secret. */
-    private static void hide(Path folder, Disk disk) {
-        disk.createFolders(folder);
-        disk.hide(folder);
     }
 
     private static Refusal inUse(Path path) {

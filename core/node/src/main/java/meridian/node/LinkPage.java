@@ -12,16 +12,8 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 
 /** Lets an operator delay or cut the links to other nodes, to simulate regions and failures. */
-final class LinkPage implements AdminHandler {
+record LinkPage(NodeConfig.Links config, NettyTransport transport) implements AdminHandler {
     private static final long DELAY_MILLIS_MAX = 60_000;
-
-    private final NodeConfig.Links config;
-    private final NettyTransport transport;
-
-    LinkPage(NodeConfig.Links config, NettyTransport transport) {
-        this.config = config;
-        this.transport = transport;
-    }
 
     /**
      * Takes {@code {"to": "n2", "delayMillis": 40, "jitterMillis": 5, "cut": false}}; omitted fields use the configured
@@ -29,15 +21,12 @@ final class LinkPage implements AdminHandler {
      */
     @Override
     public AdminResponse respond(AdminRequest question) {
-        return shape(question.body().array());
-    }
 
-    private AdminResponse shape(byte[] body) {
         if (!config.shapingAllowed()) {
             return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are unchanged: links.shaping-allowed is false.");
         }
         try {
-            JsonNode request = Json.read(body);
+            JsonNode request = Json.read(question.body().array());
             NodeId to = new NodeId(request.path("to").asText());
             LinkShape shape = new LinkShape(
                     request.has("delayMillis")

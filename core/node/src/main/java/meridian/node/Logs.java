@@ -12,6 +12,7 @@ import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import java.nio.file.Path;
+import java.util.List;
 import meridian.base.Machine;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
@@ -48,13 +49,9 @@ public final class Logs implements AutoCloseable {
         logs.context.reset();
         setLevel(config.level());
         // These log every step; anything relevant to an operator is a warning.
-        logs.context.getLogger("org.apache.ratis").setLevel(Level.WARN);
-        logs.context.getLogger("io.netty").setLevel(Level.WARN);
-        logs.context.getLogger("io.grpc").setLevel(Level.WARN);
-        logs.context.getLogger("org.apache.kafka").setLevel(Level.WARN);
+        List.of("org.apache.ratis", "io.netty", "io.grpc", "org.apache.kafka", "kafka", "state.change.logger")
+                .forEach(name -> logs.context.getLogger(name).setLevel(Level.WARN));
         logs.context.getLogger("org.apache.kafka.clients.NetworkClient").setLevel(Level.ERROR);
-        logs.context.getLogger("kafka").setLevel(Level.WARN);
-        logs.context.getLogger("state.change.logger").setLevel(Level.WARN);
         LogStart.suppress(logs.context);
         logs.keepLibrariesShort();
         logs.root().addAppender(logs.fileAppender(file, config));

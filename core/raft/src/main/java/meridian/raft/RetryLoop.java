@@ -9,18 +9,8 @@ import java.util.function.Supplier;
 import meridian.base.Ticker;
 
 /** Retries a side-effect-free request until it succeeds or times out, to ride out an election. */
-final class RetryLoop {
+record RetryLoop(ScheduledExecutorService timer, Ticker ticker, Duration limit) {
     private static final long PAUSE_MILLIS = 20;
-
-    private final ScheduledExecutorService timer;
-    private final Ticker ticker;
-    private final Duration limit;
-
-    RetryLoop(ScheduledExecutorService timer, Ticker ticker, Duration limit) {
-        this.timer = timer;
-        this.ticker = ticker;
-        this.limit = limit;
-    }
 
     <T> CompletableFuture<T> on(Supplier<CompletableFuture<T>> attempt) {
         CompletableFuture<T> result = new CompletableFuture<>();

@@ -84,4 +84,9 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
+
+    /** Returns the reader of a group whose optional key {@code authorities} has the given description. */
+    public static Fields.Part<TlsFiles> withAuthorities(String meaning) {
+        return fields -> read(fields, fields.optional("authorities", Kinds.FILE, meaning));
+    }
 }

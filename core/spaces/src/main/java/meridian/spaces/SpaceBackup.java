@@ -202,8 +202,7 @@ public final class SpaceBackup {
 
     /** Into the data folder of a node that has never run. */
     public static void place(Path file, Path data, Disk disk) {
-        disk.createFolders(placed(data));
-        disk.hide(placed(data));
+        disk.createPrivateFolder(placed(data));
         try (Disk.Appender out = disk.create(placed(data).resolve(file.getFileName()))) {
             disk.copy(file, out::write);
             out.force();

@@ -125,8 +125,7 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
         for (int attempt = 1; ; attempt++) {
             try {
                 disk().delete(scratch());
-                disk().createFolders(scratch());
-                disk().hide(scratch());
+                disk().createPrivateFolder(scratch());
                 return copy(spaces, scratch());
             } catch (IllegalStateException | NoSuchElementException | CompletionException e) {
                 if (attempt == ATTEMPTS) {

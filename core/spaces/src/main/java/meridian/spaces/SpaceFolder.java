@@ -85,8 +85,7 @@ final class SpaceFolder {
                     ? first.raft().self().incarnation()
                     : ports.randomness().nextLong();
             disk.delete(folder);
-            disk.createFolders(folder);
-            disk.hide(folder);
+            disk.createPrivateFolder(folder);
             if (founds && disk.exists(backup)) {
                 SpaceBackup.load(backup, folder, node.encryption(), disk);
             } else {

@@ -133,8 +133,7 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
         Disk disk = node.environment().disk();
         Path scratch = node.folder().resolve("spaces").resolve("import");
         disk.delete(scratch);
-        disk.createFolders(scratch);
-        disk.hide(scratch);
+        disk.createPrivateFolder(scratch);
         try (StoreMachine machine = SpaceBackup.openScratch(scratch, node.encryption(), disk)) {
             machine.installRows(rows);
             KeyRange range = machine.shard().range().orElse(KeyRange.ALL).intersect(SystemKeys.OF_CLIENTS);

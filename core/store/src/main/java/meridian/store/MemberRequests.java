@@ -17,15 +17,7 @@ import meridian.store.log.StoreCodec;
 import meridian.store.log.StoreCommand;
 
 /** Membership changes: started members are recorded in the log, unstarted ones in the state. */
-final class MemberRequests {
-    private final Replicator replicator;
-    private final Submitter submitter;
-
-    MemberRequests(Replicator replicator, Submitter submitter) {
-        this.replicator = replicator;
-        this.submitter = submitter;
-    }
-
+record MemberRequests(Replicator replicator, Submitter submitter) {
     CompletableFuture<Reply<Members>> add(UnstartedMember member) {
         return submit(new StoreCommand.AddMember(member))
                 .thenApply(outcome -> outcome instanceof Reply.Done<Members>(Members members, Reply.Header _)

@@ -9,13 +9,7 @@ import meridian.store.apply.TransactionCheck;
 import meridian.store.log.TransactionCodec;
 
 /** Validates requests without reading the state, so that invalid ones cost no log entry. The rules are etcd's. */
-public final class RequestCheck {
-    private final StoreConfig.Requests limits;
-
-    public RequestCheck(StoreConfig.Requests limits) {
-        this.limits = limits;
-    }
-
+public record RequestCheck(StoreConfig.Requests limits) {
     public Optional<StoreError> refusal(Transaction transaction) {
         return tooDeep(transaction, 0)
                 .or(() -> tooMany(transaction, limits.operationsMax()))

@@ -19,19 +19,13 @@ import meridian.raft.StateMachine;
  * <p>The head is: eight bytes {@code MERIDIAN}, eight bytes of its length behind them, then the position's term and
  * index, the number of files, and for each its name and length.
  */
-public final class SnapshotArchive {
+public record SnapshotArchive(Disk disk) {
     private static final Bytes MAGIC = Bytes.utf8("MERIDIAN");
     private static final int PREAMBLE = 2 * Long.BYTES;
     private static final int HEAD_MAX = 16 << 20;
     private static final int BLOCK = 512;
     private static final int DIGEST = 32;
     private static final int CHUNK = 64 << 10;
-
-    private final Disk disk;
-
-    public SnapshotArchive(Disk disk) {
-        this.disk = disk;
-    }
 
     /** Receives an archive in chunks. It may block. */
     @FunctionalInterface
