@@ -53,11 +53,7 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--load", split = ",", description = "Only send requests, to the nodes at these addresses.")
     private List<String> endpoints = List.of();
 
-    private final Installation installation;
-
-    AotTrainCommand(Installation installation) {
-        this.installation = installation;
-    }
+    private final Installation installation = Installation.of(context);
 
     @Override
     public Integer call() throws IOException, InterruptedException, ExecutionException {

@@ -2,7 +2,6 @@ package meridian.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,22 +12,20 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.access.AuditLog;
 import meridian.base.Machine;
-import meridian.cli.local.ClusterOptions;
-import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
+import meridian.cli.local.LocalCommand;
 import meridian.cli.local.LocalNode;
-import meridian.command.BaseCommand;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -41,10 +38,7 @@ import picocli.CommandLine.Option;
             "  meridian audit --since 1h",
             "  meridian audit --user anna --refused --output json"
         })
-final class AuditCommand extends BaseCommand implements Runnable {
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
+final class AuditCommand extends LocalCommand implements Runnable {
     @Option(names = "--user", paramLabel = "NAME", description = "Only entries of this user.")
     private @Nullable String user;
 
@@ -67,15 +61,9 @@ final class AuditCommand extends BaseCommand implements Runnable {
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Installation installation;
-
-    AuditCommand(Installation installation) {
-        this.installation = installation;
-    }
-
     @Override
     public void run() {
-        LocalCluster local = cluster.cluster(installation, disk);
+        LocalCluster local = cluster.cluster();
         if (local.isEmpty()) {
             throw new Failure("There is no cluster in " + local.folder() + ", so there is no audit log.");
         }
@@ -154,30 +142,25 @@ final class AuditCommand extends BaseCommand implements Runnable {
 
     private void show(List<ObjectNode> entries) {
         switch (output) {
-            case json -> {
-                ArrayNode all = Json.array().addAll(entries);
-                screen.json(Json.object().set("entries", all));
-            }
-            case text -> screen.table(rows(entries));
+            case json -> screen.json(Map.of("entries", entries));
+            case text ->
+                screen.table(
+                        "TIME NODE USER FROM ACTION OUTCOME ABOUT REASON",
+                        entries.stream().map(AuditCommand::row));
         }
     }
 
-    private static List<List<String>> rows(List<ObjectNode> entries) {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("TIME", "NODE", "USER", "FROM", "ACTION", "OUTCOME", "ABOUT", "REASON"));
-        for (JsonNode entry : entries) {
-            rows.add(List.of(
-                    entry.path("time").asText(),
-                    entry.path("node").asText(),
-                    entry.path("user").asText(),
-                    entry.path("from").asText(),
-                    entry.has("lost")
-                            ? entry.path("lost").asText() + " entries lost"
-                            : entry.path("action").asText(),
-                    entry.path("outcome").asText(),
-                    entry.path("target").asText(),
-                    entry.path("reason").asText()));
-        }
-        return rows;
+    private static List<String> row(JsonNode entry) {
+        return List.of(
+                entry.path("time").asText(),
+                entry.path("node").asText(),
+                entry.path("user").asText(),
+                entry.path("from").asText(),
+                entry.has("lost")
+                        ? entry.path("lost").asText() + " entries lost"
+                        : entry.path("action").asText(),
+                entry.path("outcome").asText(),
+                entry.path("target").asText(),
+                entry.path("reason").asText());
     }
 }

@@ -16,13 +16,12 @@ import meridian.cli.dev.DevCommand;
 import meridian.cli.dev.EnvCommand;
 import meridian.cli.join.InviteCommand;
 import meridian.cli.join.JoinCommand;
+import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.DownCommand;
 import meridian.cli.local.Installation;
-import meridian.cli.local.LocalNodesOptions;
 import meridian.cli.local.RegionCommand;
 import meridian.cli.local.StatusCommand;
 import meridian.cli.local.UpCommand;
-import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
@@ -39,7 +38,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * Command registry with lazy construction. Building all commands takes longer than most of them run, so all are built
  * only if the arguments name no command: for help and for typos.
  */
-final class Commands implements CommandContext {
+final class Commands implements Installation.Context {
     private static final List<String> VERSION = List.of("--version");
 
     private final Installation installation;
@@ -48,7 +47,6 @@ final class Commands implements CommandContext {
     private final Disk disk;
     private final Function<String, Optional<String>> environment;
     private final PasswordSource passwords;
-    private final List<Component<?>> components;
     private final List<String> arguments;
     private final List<String> words;
 
@@ -66,7 +64,6 @@ final class Commands implements CommandContext {
         this.disk = disk;
         this.environment = environment;
         this.passwords = new PasswordSource(environment, input);
-        this.components = installation.components();
         this.arguments = arguments;
         this.words =
                 arguments.stream().filter(argument -> !argument.startsWith("-")).toList();
@@ -77,7 +74,7 @@ final class Commands implements CommandContext {
         if (!arguments.equals(VERSION)) {
             Map<HelpTopic, List<CommandEntry>> topics = own();
             if (called(0, all(topics)).isEmpty()) {
-                for (Component<?> component : components) {
+                for (Component<?> component : installation.components()) {
                     topics.merge(
                             component.helpTopic(),
                             component.commands(),
@@ -100,22 +97,22 @@ final class Commands implements CommandContext {
         return new EnumMap<>(Map.of(
                 HelpTopic.CLUSTER,
                 List.of(
-                        CommandEntry.of("up", () -> new UpCommand(installation, this::remote)),
+                        CommandEntry.of("up", () -> new UpCommand()),
                         CommandEntry.of("dev", () -> DevCommand.create(installation, environment)),
-                        CommandEntry.of("down", () -> new DownCommand(installation)),
+                        CommandEntry.of("down", () -> new DownCommand()),
                         CommandEntry.of("status", () -> {
                             RemoteOptions remote = remote();
-                            return new StatusCommand(remote, remote.cluster(), installation);
+                            return new StatusCommand(remote, remote.cluster());
                         }),
                         CommandEntry.of("doctor", () -> new DoctorCommand()),
                         CommandEntry.group("member", "Manages cluster members.", this::members),
-                        CommandEntry.of("join", () -> new JoinCommand(components)),
+                        CommandEntry.of("join", () -> new JoinCommand()),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
                 List.of(
-                        CommandEntry.of("apply", () -> new ApplyCommand(components)),
-                        CommandEntry.of("diff", () -> new DiffCommand(components)),
-                        CommandEntry.of("export", () -> new ExportCommand(components)),
+                        CommandEntry.of("apply", () -> new ApplyCommand()),
+                        CommandEntry.of("diff", () -> new DiffCommand()),
+                        CommandEntry.of("export", () -> new ExportCommand()),
                         CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
                 HelpTopic.SECURITY,
                 List.of(
@@ -125,7 +122,7 @@ final class Commands implements CommandContext {
                         CommandEntry.group("token", "Manages API tokens.", this::tokens),
                         CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
                         CommandEntry.group("encryption", "Manages the keys for encryption at rest.", this::encryption),
-                        CommandEntry.of("audit", () -> new AuditCommand(installation))),
+                        CommandEntry.of("audit", () -> new AuditCommand())),
                 HelpTopic.MAINTENANCE,
                 List.of(
                         CommandEntry.group(
@@ -138,11 +135,11 @@ final class Commands implements CommandContext {
                 List.of(
                         CommandEntry.group(
                                 "context", "Selects the cluster that commands connect to.", this::contextCommands),
-                        CommandEntry.of("env", () -> new EnvCommand(components)),
+                        CommandEntry.of("env", () -> new EnvCommand()),
                         CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
                         CommandEntry.of("completion", () -> new CompletionCommand(this::everything)),
                         CommandEntry.of("version", () -> new VersionCommand()),
-                        CommandEntry.of("aot-train", () -> new AotTrainCommand(installation)))));
+                        CommandEntry.of("aot-train", () -> new AotTrainCommand()))));
     }
 
     private List<CommandEntry> access() {
@@ -191,7 +188,7 @@ final class Commands implements CommandContext {
         return List.of(
                 CommandEntry.of("list", () -> new MemberCommand.ListMembers()),
                 CommandEntry.of("add", () -> new MemberCommand.Add()),
-                CommandEntry.of("invite", () -> new InviteCommand(components)),
+                CommandEntry.of("invite", () -> new InviteCommand()),
                 CommandEntry.of("remove", () -> new MemberCommand.Remove()),
                 CommandEntry.of("promote", () -> new MemberCommand.Promote()));
     }
@@ -199,9 +196,9 @@ final class Commands implements CommandContext {
     private List<CommandEntry> regions() {
         return List.of(
                 CommandEntry.of("list", () -> new SpaceCommand.ListRegions()),
-                CommandEntry.of("cut", () -> new RegionCommand.Cut(installation)),
-                CommandEntry.of("heal", () -> new RegionCommand.Heal(installation)),
-                CommandEntry.of("stop", () -> new RegionCommand.Stop(installation)));
+                CommandEntry.of("cut", () -> new RegionCommand.Cut()),
+                CommandEntry.of("heal", () -> new RegionCommand.Heal()),
+                CommandEntry.of("stop", () -> new RegionCommand.Stop()));
     }
 
     private List<CommandEntry> snapshots() {
@@ -220,38 +217,43 @@ final class Commands implements CommandContext {
 
     private List<CommandEntry> certificates() {
         return List.of(
-                CommandEntry.of("init", () -> new CertCommand.Init(installation)),
-                CommandEntry.of("node", () -> new CertCommand.Node(installation)),
-                CommandEntry.of("client", () -> new CertCommand.Client(installation)));
+                CommandEntry.of("init", () -> new CertCommand.Init()),
+                CommandEntry.of("node", () -> new CertCommand.Node()),
+                CommandEntry.of("client", () -> new CertCommand.Client()));
     }
 
     private List<CommandEntry> encryption() {
         return List.of(
-                CommandEntry.of("init", () -> new EncryptionCommand.Init(components)),
-                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate(components)));
+                CommandEntry.of("init", () -> new EncryptionCommand.Init()),
+                CommandEntry.of("rotate", () -> new EncryptionCommand.Rotate()));
     }
 
-    private Contexts contexts() {
+    Contexts contexts() {
         return new Contexts(environment, disk);
     }
 
     private List<CommandEntry> contextCommands() {
         return List.of(
-                CommandEntry.of("list", () -> new ContextCommand.ListContexts(contexts())),
-                CommandEntry.of("set", () -> new ContextCommand.Set(contexts())),
-                CommandEntry.of("use", () -> new ContextCommand.Use(contexts())),
-                CommandEntry.of("delete", () -> new ContextCommand.Delete(contexts())));
+                CommandEntry.of("list", () -> new ContextCommand.ListContexts()),
+                CommandEntry.of("set", () -> new ContextCommand.Set()),
+                CommandEntry.of("use", () -> new ContextCommand.Use()),
+                CommandEntry.of("delete", () -> new ContextCommand.Delete()));
     }
 
     private List<CommandEntry> configuration() {
         return List.of(
-                CommandEntry.of("check", () -> new ConfigCheckCommand(components)),
-                CommandEntry.of("schema", () -> new ConfigSchemaCommand(components)),
-                CommandEntry.of("docs", () -> new ConfigDocsCommand(installation)));
+                CommandEntry.of("check", () -> new ConfigCheckCommand()),
+                CommandEntry.of("schema", () -> new ConfigSchemaCommand()),
+                CommandEntry.of("docs", () -> new ConfigDocsCommand()));
     }
 
     private CommandLine everything() {
         return Cli.commandLine(installation, screen, input, disk, environment);
+    }
+
+    @Override
+    public Installation installation() {
+        return installation;
     }
 
     @Override
@@ -281,7 +283,7 @@ final class Commands implements CommandContext {
 
     @Override
     public LocalNodes localNodes() {
-        return new LocalNodesOptions(installation, disk);
+        return new ClusterOptions(installation, disk);
     }
 
     @Override

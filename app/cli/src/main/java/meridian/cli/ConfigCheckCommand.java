@@ -2,6 +2,7 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.List;
+import meridian.cli.local.Installation;
 import meridian.command.BaseCommand;
 import meridian.component.Component;
 import picocli.CommandLine.Command;
@@ -14,11 +15,7 @@ final class ConfigCheckCommand extends BaseCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
     private Path file = Path.of("");
 
-    private final List<Component<?>> components;
-
-    ConfigCheckCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
     public void run() {

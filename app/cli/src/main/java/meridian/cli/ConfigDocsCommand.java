@@ -11,11 +11,7 @@ import picocli.CommandLine.Command;
         description = "Regenerates docs/guides/configuration.md from the definitions in the code.",
         footer = {"", "Examples:", "  meridian config docs"})
 final class ConfigDocsCommand extends BaseCommand implements Runnable {
-    private final Installation installation;
-
-    ConfigDocsCommand(Installation installation) {
-        this.installation = installation;
-    }
+    private final Installation installation = Installation.of(context);
 
     @Override
     public void run() {

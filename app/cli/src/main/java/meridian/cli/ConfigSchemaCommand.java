@@ -1,8 +1,7 @@
 package meridian.cli;
 
-import java.util.List;
+import meridian.cli.local.Installation;
 import meridian.command.BaseCommand;
-import meridian.component.Component;
 import meridian.node.ConfigGuide;
 import picocli.CommandLine.Command;
 
@@ -10,14 +9,9 @@ import picocli.CommandLine.Command;
         description = "Prints the JSON schema of the node configuration, for editors.",
         footer = {"", "Examples:", "  meridian config schema > meridian.schema.json"})
 final class ConfigSchemaCommand extends BaseCommand implements Runnable {
-    private final List<Component<?>> components;
-
-    ConfigSchemaCommand(List<Component<?>> components) {
-        this.components = components;
-    }
 
     @Override
     public void run() {
-        screen.json(ConfigGuide.schema(components));
+        screen.json(ConfigGuide.schema(Installation.of(context).components()));
     }
 }

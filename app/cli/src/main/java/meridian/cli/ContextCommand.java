@@ -13,21 +13,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages contexts: named connection settings for clusters. */
-final class ContextCommand {
-    private ContextCommand() {}
+abstract class ContextCommand extends BaseCommand implements Runnable {
+    final Contexts contexts = ((Commands) context).contexts();
 
     @Command(
             description = "Lists the contexts; a star marks the current one.",
             footer = {"", "Examples:", "  meridian context list"})
-    static final class ListContexts extends BaseCommand implements Runnable {
+    static final class ListContexts extends ContextCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
-
-        private final Contexts contexts;
-
-        ListContexts(Contexts contexts) {
-            this.contexts = contexts;
-        }
 
         @Override
         public void run() {
@@ -62,7 +56,7 @@ final class ContextCommand {
                 "Examples:",
                 "  meridian context set production --endpoints db1:2379,db2:2379 --cacert ca.pem --user anna"
             })
-    static final class Set extends BaseCommand implements Runnable {
+    static final class Set extends ContextCommand {
         @Parameters(paramLabel = "NAME", description = "The name.")
         private String name = "";
 
@@ -84,12 +78,6 @@ final class ContextCommand {
 
         @Option(names = "--key", paramLabel = "FILE", description = "PEM file with the certificate's private key.")
         private String key = "";
-
-        private final Contexts contexts;
-
-        Set(Contexts contexts) {
-            this.contexts = contexts;
-        }
 
         @Override
         public void run() {
@@ -115,15 +103,9 @@ final class ContextCommand {
     @Command(
             description = "Switches to a context, or back to this machine's cluster (local).",
             footer = {"", "Examples:", "  meridian context use production", "  meridian context use local"})
-    static final class Use extends BaseCommand implements Runnable {
+    static final class Use extends ContextCommand {
         @Parameters(paramLabel = "NAME", description = "The context.")
         private String name = "";
-
-        private final Contexts contexts;
-
-        Use(Contexts contexts) {
-            this.contexts = contexts;
-        }
 
         @Override
         public void run() {
@@ -135,15 +117,9 @@ final class ContextCommand {
     @Command(
             description = "Deletes a context.",
             footer = {"", "Examples:", "  meridian context delete production"})
-    static final class Delete extends BaseCommand implements Runnable {
+    static final class Delete extends ContextCommand {
         @Parameters(paramLabel = "NAME", description = "The context.")
         private String name = "";
-
-        private final Contexts contexts;
-
-        Delete(Contexts contexts) {
-            this.contexts = contexts;
-        }
 
         @Override
         public void run() {

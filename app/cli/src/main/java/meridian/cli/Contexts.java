@@ -14,21 +14,13 @@ import meridian.command.Failure;
 import meridian.server.Json;
 
 /** Stored contexts and the current one, which commands use by default: {@code meridian context}. */
-final class Contexts {
+record Contexts(Function<String, Optional<String>> environment, Disk disk) {
     /** The cluster of this machine, which needs no entry. */
     static final String LOCAL = "local";
 
     private static final String VARIABLE = "MERIDIAN_CONTEXT";
     private static final String CURRENT = "current";
     private static final String ALL = "contexts";
-
-    private final Function<String, Optional<String>> environment;
-    private final Disk disk;
-
-    Contexts(Function<String, Optional<String>> environment, Disk disk) {
-        this.environment = environment;
-        this.disk = disk;
-    }
 
     /**
      * Connection settings of a cluster. Passwords and tokens are not stored.

@@ -1,21 +1,17 @@
 package meridian.cli;
 
 import io.etcd.jetcd.api.DefragmentRequest;
-import java.util.concurrent.Callable;
-import meridian.command.ClusterCommand;
-import meridian.command.ExitCode;
+import meridian.command.ClusterConnection;
+import meridian.command.RemoteCommand;
 import picocli.CommandLine.Command;
 
 @Command(
         description = "Defragments a node's store to free disk space. Reads and writes continue.",
         footer = {"", "Examples:", "  meridian defrag", "  meridian defrag --endpoints 127.0.0.1:2389"})
-final class DefragCommand extends ClusterCommand implements Callable<Integer> {
+final class DefragCommand extends RemoteCommand {
     @Override
-    public Integer call() {
-        return remote.with(session -> {
-            session.maintenanceWithoutDeadline().defragment(DefragmentRequest.getDefaultInstance());
-            screen.print("Defragmented " + session.channel().authority() + ".");
-            return ExitCode.OK;
-        });
+    protected void run(ClusterConnection session) {
+        session.maintenanceWithoutDeadline().defragment(DefragmentRequest.getDefaultInstance());
+        screen.print("Defragmented " + session.channel().authority() + ".");
     }
 }

@@ -41,12 +41,7 @@ final class DoctorCommand extends ClusterCommand implements Callable<Integer> {
         if (output == OutputFormat.json) {
             screen.json(Json.object()
                     .putPOJO("notes", notes)
-                    .set(
-                            "problems",
-                            Json.array()
-                                    .addAll(problems.stream()
-                                            .map(Problem::toJson)
-                                            .toList())));
+                    .putPOJO("problems", problems.stream().map(Problem::toJson).toList()));
         } else if (problems.isEmpty()) {
             screen.print(
                     "Nothing is wrong with quorum, disks, clocks, certificates, file limits, versions, ports and components.");

@@ -2,9 +2,8 @@ package meridian.cli;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
+import meridian.cli.local.Installation;
 import meridian.command.BaseCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.server.encryption.EncryptionConfig;
@@ -13,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Writes the keyring that a configuration file names. */
-abstract class EncryptionCommand extends BaseCommand implements Callable<Integer> {
+abstract class EncryptionCommand extends BaseCommand implements Runnable {
     @Option(
             names = "--config",
             paramLabel = "FILE",
@@ -21,19 +20,14 @@ abstract class EncryptionCommand extends BaseCommand implements Callable<Integer
             description = "A configuration file with the section encryption.")
     private Path file = Path.of("");
 
-    private final List<Component<?>> components;
-
-    private EncryptionCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
-    public Integer call() {
+    public void run() {
         run(ConfigFile.read(file.toAbsolutePath(), components, disk)
                 .config()
                 .encryption()
                 .orElseThrow(() -> new Failure(file + " has no section encryption.")));
-        return ExitCode.OK;
     }
 
     abstract void run(EncryptionConfig config);
@@ -48,10 +42,6 @@ abstract class EncryptionCommand extends BaseCommand implements Callable<Integer
                 "  meridian encryption init --config /etc/meridian/meridian.yaml"
             })
     static final class Init extends EncryptionCommand {
-        Init(List<Component<?>> components) {
-            super(components);
-        }
-
         @Override
         void run(EncryptionConfig config) {
             if (disk.exists(config.keyring())) {
@@ -74,10 +64,6 @@ abstract class EncryptionCommand extends BaseCommand implements Callable<Integer
                 "  meridian encryption rotate --config /etc/meridian/meridian.yaml"
             })
     static final class Rotate extends EncryptionCommand {
-        Rotate(List<Component<?>> components) {
-            super(components);
-        }
-
         @Override
         void run(EncryptionConfig config) {
             Keyring before = config.readKeyring(disk);

@@ -1,6 +1,8 @@
 package meridian.cli;
 
 import com.google.protobuf.ByteString;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.command.Text;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -10,7 +12,6 @@ import picocli.CommandLine.Parameters;
 final class KeySelection {
     private static final ByteString NO_END = ByteString.EMPTY;
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
-    private static final int BYTE_MAX = 0xff;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first one of a range.")
     private String key = "";
@@ -40,13 +41,7 @@ final class KeySelection {
     }
 
     static ByteString endOfPrefix(ByteString prefix) {
-        byte[] bytes = prefix.toByteArray();
-        for (int last = bytes.length - 1; last >= 0; last--) {
-            if ((bytes[last] & BYTE_MAX) < BYTE_MAX) {
-                bytes[last]++;
-                return ByteString.copyFrom(bytes, 0, last + 1);
-            }
-        }
-        return OPEN_END;
+        KeyRange range = KeyRange.prefix(Bytes.wrap(prefix.toByteArray()));
+        return range.hasEnd() ? ByteString.copyFrom(range.end().array()) : OPEN_END;
     }
 }

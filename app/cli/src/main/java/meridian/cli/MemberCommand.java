@@ -3,14 +3,14 @@ package meridian.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberPromoteRequest;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
 import meridian.cli.local.MemberChanges;
 import meridian.command.ClusterCommand;
-import meridian.command.ExitCode;
+import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
+import meridian.command.RemoteCommand;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,29 +33,20 @@ final class MemberCommand {
             List<Member> members = remote.with(session -> new MemberChanges(session, screen).list());
             switch (output) {
                 case json ->
-                    screen.json(Json.object()
-                            .set(
-                                    "members",
-                                    Json.array()
-                                            .addAll(members.stream()
-                                                    .map(MemberCommand::json)
-                                                    .toList())));
-                case text -> screen.table(rows(members));
+                    screen.json(Map.of(
+                            "members", members.stream().map(MemberCommand::json).toList()));
+                case text ->
+                    screen.table("NODE ID PART PEER CLIENT", members.stream().map(ListMembers::row));
             }
         }
 
-        private static List<List<String>> rows(List<Member> members) {
-            List<List<String>> rows = new ArrayList<>();
-            rows.add(List.of("NODE", "ID", "PART", "PEER", "CLIENT"));
-            for (Member member : members) {
-                rows.add(List.of(
-                        member.getName().isEmpty() ? "(not started)" : member.getName(),
-                        Long.toHexString(member.getID()),
-                        member.getIsLearner() ? "learner" : "voter",
-                        String.join(",", member.getPeerURLsList()),
-                        String.join(",", member.getClientURLsList())));
-            }
-            return rows;
+        private static List<String> row(Member member) {
+            return List.of(
+                    member.getName().isEmpty() ? "(not started)" : member.getName(),
+                    Long.toHexString(member.getID()),
+                    member.getIsLearner() ? "learner" : "voter",
+                    String.join(",", member.getPeerURLsList()),
+                    String.join(",", member.getClientURLsList()));
         }
     }
 
@@ -69,7 +60,7 @@ final class MemberCommand {
                 "Examples:",
                 "  meridian member add 10.0.0.4:2380 --learner"
             })
-    static final class Add extends ClusterCommand implements Callable<Integer> {
+    static final class Add extends RemoteCommand {
         @Parameters(index = "0", paramLabel = "HOST:PORT", description = "Its peer address (peer.listen).")
         private String peer = "";
 
@@ -77,12 +68,9 @@ final class MemberCommand {
         private boolean learner;
 
         @Override
-        public Integer call() {
-            return remote.with(session -> {
-                new MemberChanges(session, screen).add(peer, learner);
-                screen.print("Added " + peer + ". Start the node now.");
-                return ExitCode.OK;
-            });
+        protected void run(ClusterConnection session) {
+            new MemberChanges(session, screen).add(peer, learner);
+            screen.print("Added " + peer + ". Start the node now.");
         }
     }
 
@@ -97,7 +85,7 @@ final class MemberCommand {
                 "  meridian member remove n3",
                 "  meridian member remove n3 --now"
             })
-    static final class Remove extends ClusterCommand implements Callable<Integer> {
+    static final class Remove extends RemoteCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "NODE",
@@ -108,33 +96,26 @@ final class MemberCommand {
         private boolean now;
 
         @Override
-        public Integer call() {
-            return remote.with(session -> {
-                MemberChanges members = new MemberChanges(session, screen);
-                members.remove(find(members.list(), node), !now);
-                screen.print("Removed " + node + ".");
-                return ExitCode.OK;
-            });
+        protected void run(ClusterConnection session) {
+            MemberChanges members = new MemberChanges(session, screen);
+            members.remove(find(members.list(), node), !now);
+            screen.print("Removed " + node + ".");
         }
     }
 
     @Command(
             description = "Promotes a learner to a voter, once it has caught up.",
             footer = {"", "Examples:", "  meridian member promote n4"})
-    static final class Promote extends ClusterCommand implements Callable<Integer> {
+    static final class Promote extends RemoteCommand {
         @Parameters(index = "0", paramLabel = "NODE", description = "The node's id.")
         private String node = "";
 
         @Override
-        public Integer call() {
-            return remote.with(session -> {
-                long id = find(new MemberChanges(session, screen).list(), node).getID();
-                session.members()
-                        .memberPromote(
-                                MemberPromoteRequest.newBuilder().setID(id).build());
-                screen.print(node + " votes now.");
-                return ExitCode.OK;
-            });
+        protected void run(ClusterConnection session) {
+            long id = find(new MemberChanges(session, screen).list(), node).getID();
+            session.members()
+                    .memberPromote(MemberPromoteRequest.newBuilder().setID(id).build());
+            screen.print(node + " votes now.");
         }
     }
 

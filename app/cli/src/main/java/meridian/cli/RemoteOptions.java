@@ -53,7 +53,7 @@ final class RemoteOptions implements Remote {
             Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER);
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    private final ClusterOptions cluster;
 
     @Option(
             names = "--endpoints",
@@ -107,6 +107,7 @@ final class RemoteOptions implements Remote {
             PasswordSource passwords,
             Function<String, Optional<String>> environment,
             Contexts contexts) {
+        this.cluster = new ClusterOptions(installation, disk);
         this.installation = installation;
         this.disk = disk;
         this.passwords = passwords;
@@ -169,7 +170,7 @@ final class RemoteOptions implements Remote {
     }
 
     private Optional<String> ownerSecret(Address node) {
-        return OwnerSecret.find(node, cluster, installation, disk);
+        return OwnerSecret.find(node, cluster, disk);
     }
 
     private <T> T connect(int attempt, BiFunction<Address, Channel, T> work) {
@@ -273,7 +274,7 @@ final class RemoteOptions implements Remote {
 
     /** Whether the endpoints are exactly the running local nodes, as for a command that {@code dev} runs. */
     private boolean namesLocalNodes() {
-        return LocalCluster.clientUrls(cluster.folder(installation), disk).stream()
+        return LocalCluster.clientUrls(cluster.folder(), disk).stream()
                 .map(url -> parse(url).connectable())
                 .toList()
                 .equals(candidates());
@@ -283,20 +284,19 @@ final class RemoteOptions implements Remote {
         if (endpoints != null) {
             return Stream.of(endpoints.split(",")).map(RemoteOptions::parse).toList();
         }
-        List<String> serving =
-                cluster.config().isEmpty() ? LocalCluster.clientUrls(cluster.folder(installation), disk) : List.of();
+        List<String> serving = cluster.config().isEmpty() ? LocalCluster.clientUrls(cluster.folder(), disk) : List.of();
         if (!serving.isEmpty()) {
             return serving.stream().map(RemoteOptions::parse).toList();
         }
-        LocalCluster local = cluster.cluster(installation, disk);
+        LocalCluster local = cluster.cluster();
         if (local.isEmpty() && !cluster.isNamed()) {
             return List.of(parse(installation.endpoint()));
         }
         List<Address> running = local.running().stream().map(LocalNode::client).toList();
         if (running.isEmpty()) {
             // A listener on the default port belongs to another cluster and must not receive this request.
-            throw new Failure("No node runs in " + local.folder() + ". Start it: ./meridian up"
-                    + cluster.asArguments(installation, disk) + ", or name another cluster with --endpoints.");
+            throw new Failure("No node runs in " + local.folder() + ". Start it: ./meridian up" + cluster.asArguments()
+                    + ", or name another cluster with --endpoints.");
         }
         return running;
     }
@@ -328,7 +328,7 @@ final class RemoteOptions implements Remote {
 
     @Override
     public LocalNodes local() {
-        return (page, timeout) -> cluster.cluster(installation, disk).request(page, timeout);
+        return cluster;
     }
 
     /** TLS from the options, or root's certificate if the local cluster has one. */
@@ -338,10 +338,10 @@ final class RemoteOptions implements Remote {
         if (authorities != null) {
             return Optional.of(new ClientTls(authorities, certificate, key));
         }
-        Certificates own = Certificates.in(cluster.folder(installation), disk);
+        Certificates own = Certificates.in(cluster.folder(), disk);
         boolean local = endpoints == null
                 && own.exist()
-                && cluster.cluster(installation, disk).running().stream().anyMatch(LocalNode::isSecure);
+                && cluster.cluster().running().stream().anyMatch(LocalNode::isSecure);
         String root = Certificates.clientFile(Certificates.ROOT);
         return local
                 ? Optional.of(new ClientTls(own.nodesAuthority(), own.certificate(root), own.key(root)))

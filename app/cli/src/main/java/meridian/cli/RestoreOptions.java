@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 final class RestoreOptions implements RestoreTarget {
 
     @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
+    private final ClusterOptions cluster;
 
     @Mixin
     private ClusterPlan plan = new ClusterPlan();
@@ -35,6 +35,7 @@ final class RestoreOptions implements RestoreTarget {
     private final Disk disk;
 
     RestoreOptions(Installation installation, Screen screen, Disk disk) {
+        this.cluster = new ClusterOptions(installation, disk);
         this.installation = installation;
         this.screen = screen;
         this.disk = disk;
@@ -42,17 +43,16 @@ final class RestoreOptions implements RestoreTarget {
 
     @Override
     public boolean isPartOfCluster() {
-        return cluster.namesNode(installation, disk)
-                && node().cluster().members().size() > 1;
+        return cluster.namesNode() && node().cluster().members().size() > 1;
     }
 
     private NodeConfig node() {
-        return cluster.cluster(installation, disk).nodes().getFirst().config();
+        return cluster.cluster().nodes().getFirst().config();
     }
 
     @Override
     public Path scratch() {
-        Path folder = cluster.namesNode(installation, disk) ? node().node().data() : cluster.folder(installation);
+        Path folder = cluster.namesNode() ? node().node().data() : cluster.folder();
         return folder.resolve("backup-download");
     }
 
@@ -78,11 +78,11 @@ final class RestoreOptions implements RestoreTarget {
             created.deleteFiles();
             throw e;
         }
-        screen.print((cluster.namesNode(installation, disk)
+        screen.print((cluster.namesNode()
                         ? "Restored " + node().node().data() + ". When all nodes are, start their services, or"
                         : "Restored " + Formats.count(nodes.size(), "node") + " in " + created.folder()
                                 + ". Start them")
-                + ": ./meridian up" + cluster.asArguments(installation, disk));
+                + ": ./meridian up" + cluster.asArguments());
     }
 
     /** Whether an earlier restore was interrupted. */
@@ -92,19 +92,18 @@ final class RestoreOptions implements RestoreTarget {
     }
 
     private LocalCluster create() {
-        Path folder = cluster.folder(installation);
-        LocalCluster found = cluster.cluster(installation, disk);
+        Path folder = cluster.folder();
+        LocalCluster found = cluster.cluster();
         boolean isUnfinished = isUnfinished(found);
         if (isUnfinished) {
             found.clear();
         }
-        if (cluster.namesNode(installation, disk)) {
+        if (cluster.namesNode()) {
             return found;
         }
         if (!found.isEmpty() && !isUnfinished) {
             throw new Failure(folder + " holds a cluster already: restore into another folder (--data DIR).");
         }
-        return LocalCluster.create(
-                folder, cluster.settings(installation, disk), plan.places(false), installation.components(), disk);
+        return LocalCluster.create(folder, cluster.settings(), plan.places(false), installation.components(), disk);
     }
 }

@@ -13,16 +13,15 @@ import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import meridian.cli.application.RoleResource;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
+import meridian.command.RemoteCommand;
 import meridian.command.Text;
 import meridian.protocol.GrantPermissionRequest;
-import meridian.protocol.ListPermissionsRequest;
 import meridian.protocol.Resource;
 import meridian.protocol.ResourcePermission;
 import meridian.protocol.RevokePermissionRequest;
@@ -39,45 +38,41 @@ final class RoleCommand {
     @Command(
             description = "Shows the roles with their permissions.",
             footer = {"", "Examples:", "  meridian role list --user root"})
-    static final class ListRoles extends ClusterCommand implements Callable<Integer> {
+    static final class ListRoles extends RemoteCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
         @Override
-        public Integer call() {
+        protected void run(ClusterConnection session) {
             List<List<String>> rows = new ArrayList<>(List.of(List.of("ROLE", "MAY", "ON", "NAMES")));
             var roles = Json.array();
-            remote.with(session -> {
-                for (String name : session.accounts()
-                        .roleList(AuthRoleListRequest.getDefaultInstance())
-                        .getRolesList()) {
-                    var permissions = roles.addObject().put("name", name).putArray("permissions");
-                    for (Permission permission : permissions(session, name)) {
-                        rows.add(List.of(name, kind(permission), "keys", keys(permission)));
-                        permissions.addObject().put("may", kind(permission)).put("keys", keys(permission));
-                    }
-                    for (ResourcePermission permission : others(session, name)) {
-                        String may = Action.of(permission.getAction()).name();
-                        Resource resource = permission.getResource();
-                        String names = resource.getName().toStringUtf8() + (resource.getPrefix() ? "*" : "");
-                        rows.add(List.of(name, may, resource.getKind(), names));
-                        permissions
-                                .addObject()
-                                .put("may", may)
-                                .put("on", resource.getKind())
-                                .put("names", names);
-                    }
-                    if (permissions.isEmpty()) {
-                        rows.add(List.of(name, "nothing", "", ""));
-                    }
+            for (String name : session.accounts()
+                    .roleList(AuthRoleListRequest.getDefaultInstance())
+                    .getRolesList()) {
+                var permissions = roles.addObject().put("name", name).putArray("permissions");
+                for (Permission permission : permissions(session, name)) {
+                    rows.add(List.of(name, kind(permission), "keys", keys(permission)));
+                    permissions.addObject().put("may", kind(permission)).put("keys", keys(permission));
                 }
-                return ExitCode.OK;
-            });
+                for (ResourcePermission permission : others(session, name)) {
+                    String may = Action.of(permission.getAction()).name();
+                    Resource resource = permission.getResource();
+                    String names = resource.getName().toStringUtf8() + (resource.getPrefix() ? "*" : "");
+                    rows.add(List.of(name, may, resource.getKind(), names));
+                    permissions
+                            .addObject()
+                            .put("may", may)
+                            .put("on", resource.getKind())
+                            .put("names", names);
+                }
+                if (permissions.isEmpty()) {
+                    rows.add(List.of(name, "nothing", "", ""));
+                }
+            }
             switch (output) {
                 case json -> screen.json(Json.object().set("roles", roles));
                 case text -> screen.table(rows);
             }
-            return ExitCode.OK;
         }
 
         private static List<Permission> permissions(ClusterConnection session, String name) {
@@ -89,11 +84,7 @@ final class RoleCommand {
         /** Returns the permissions on resources other than keys. An etcd server has none. */
         private static List<ResourcePermission> others(ClusterConnection session, String name) {
             try {
-                return session.access()
-                        .listPermissions(ListPermissionsRequest.newBuilder()
-                                .setRole(name)
-                                .build())
-                        .getPermissionsList();
+                return RoleResource.permissions(session, name);
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                     return List.of();

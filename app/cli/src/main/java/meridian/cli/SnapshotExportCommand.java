@@ -3,7 +3,6 @@ package meridian.cli;
 import java.nio.file.Path;
 import meridian.cli.restore.SnapshotFile;
 import meridian.command.BaseCommand;
-import meridian.command.Failure;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -26,10 +25,7 @@ final class SnapshotExportCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
-        Path from = file.toAbsolutePath();
-        if (!disk.exists(from)) {
-            throw new Failure("There is no file " + from + ".");
-        }
+        Path from = SnapshotFile.existing(file, disk);
         new SnapshotFile(disk, from).exportForEtcd(target.toAbsolutePath());
         screen.print("Wrote " + target.toAbsolutePath() + " for `etcdctl snapshot restore`.");
     }

@@ -3,8 +3,8 @@ package meridian.cli;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import meridian.cli.restore.SnapshotFile;
 import meridian.command.BaseCommand;
-import meridian.command.Failure;
 import meridian.command.RestoreTarget;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,10 +32,7 @@ final class SnapshotRestoreCommand extends BaseCommand implements Runnable {
 
     @Override
     public void run() {
-        Path archive = file.toAbsolutePath();
-        if (!disk.exists(archive)) {
-            throw new Failure("There is no file " + archive + ".");
-        }
+        Path archive = SnapshotFile.existing(file, disk);
         target.restore(archive, List.of(), Map.of());
     }
 }

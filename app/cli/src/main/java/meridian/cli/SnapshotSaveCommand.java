@@ -4,10 +4,8 @@ import io.etcd.jetcd.api.SnapshotRequest;
 import io.etcd.jetcd.api.SnapshotResponse;
 import java.nio.file.Path;
 import java.util.Iterator;
-import java.util.concurrent.Callable;
 import meridian.base.Disk;
 import meridian.command.ClusterCommand;
-import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.store.rocks.SnapshotArchive;
@@ -23,7 +21,7 @@ import picocli.CommandLine.Parameters;
             "  meridian snapshot save backup.db",
             "  meridian snapshot save backup.db --output json"
         })
-final class SnapshotSaveCommand extends ClusterCommand implements Callable<Integer> {
+final class SnapshotSaveCommand extends ClusterCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file to write; it is replaced if it exists.")
     private Path file = Path.of("");
 
@@ -31,7 +29,7 @@ final class SnapshotSaveCommand extends ClusterCommand implements Callable<Integ
     private OutputFormat output = OutputFormat.text;
 
     @Override
-    public Integer call() {
+    public void run() {
         Path target = file.toAbsolutePath();
         Path draft = target.resolveSibling(target.getFileName() + ".part");
         try {
@@ -41,7 +39,6 @@ final class SnapshotSaveCommand extends ClusterCommand implements Callable<Integ
             disk.rename(draft, target);
             disk.forceFolder(target.resolveSibling(""));
             new SnapshotSummary(target, summary).show(screen, output);
-            return ExitCode.OK;
         } finally {
             disk.delete(draft);
         }

@@ -1,12 +1,9 @@
 package meridian.cli;
 
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import meridian.cli.restore.SnapshotContent;
 import meridian.cli.restore.SnapshotFile;
 import meridian.command.BaseCommand;
-import meridian.command.ExitCode;
-import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.server.Json;
 import meridian.store.rocks.SnapshotArchive;
@@ -17,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         description = "Verifies a snapshot file and prints a summary.",
         footer = {"", "Examples:", "  meridian snapshot status backup.db"})
-final class SnapshotStatusCommand extends BaseCommand implements Callable<Integer> {
+final class SnapshotStatusCommand extends BaseCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
     private Path file = Path.of("");
 
@@ -25,18 +22,14 @@ final class SnapshotStatusCommand extends BaseCommand implements Callable<Intege
     private OutputFormat output = OutputFormat.text;
 
     @Override
-    public Integer call() {
-        Path archive = file.toAbsolutePath();
-        if (!disk.exists(archive)) {
-            throw new Failure("There is no file " + archive + ".");
-        }
+    public void run() {
+        Path archive = SnapshotFile.existing(file, disk);
         SnapshotFile snapshot = new SnapshotFile(disk, archive);
         if (snapshot.isFromEtcd()) {
             show(archive, snapshot.etcdContent());
-            return ExitCode.OK;
+            return;
         }
         new SnapshotSummary(archive, new SnapshotArchive(disk).check(archive)).show(screen, output);
-        return ExitCode.OK;
     }
 
     private void show(Path archive, SnapshotContent content) {

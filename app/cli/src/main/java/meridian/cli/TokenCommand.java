@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
@@ -113,11 +114,9 @@ final class TokenCommand {
             List<Token> tokens =
                     remote.with(session -> session.access().listTokens(request).getTokensList());
             switch (output) {
-                case json -> {
-                    var array = Json.array();
-                    tokens.forEach(token -> array.add(TokenCommand.json(token)));
-                    screen.json(Json.object().set("tokens", array));
-                }
+                case json ->
+                    screen.json(Map.of(
+                            "tokens", tokens.stream().map(TokenCommand::json).toList()));
                 case text -> {
                     List<List<String>> rows = new ArrayList<>();
                     rows.add(List.of("ID", "USER", "NAME", "CREATED", "EXPIRES"));

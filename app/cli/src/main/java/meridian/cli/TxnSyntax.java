@@ -6,7 +6,6 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -103,12 +102,7 @@ final class TxnSyntax {
     }
 
     private static List<String> words(String text) {
-        List<String> words = new ArrayList<>();
-        Matcher word = WORD.matcher(text);
-        while (word.find()) {
-            words.add(unquote(word.group()));
-        }
-        return words;
+        return WORD.matcher(text).results().map(word -> unquote(word.group())).toList();
     }
 
     private static String unquote(String text) {

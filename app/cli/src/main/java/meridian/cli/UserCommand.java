@@ -3,18 +3,16 @@ package meridian.cli;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserChangePasswordRequest;
 import io.etcd.jetcd.api.AuthUserDeleteRequest;
-import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
-import io.etcd.jetcd.api.AuthUserListRequest;
 import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import meridian.cli.application.RoleResource;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.ExitCode;
 import meridian.command.OutputFormat;
 import meridian.command.PasswordSource;
+import meridian.command.RemoteCommand;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,24 +25,19 @@ final class UserCommand {
     @Command(
             description = "Shows the users with their roles.",
             footer = {"", "Examples:", "  meridian user list --user root"})
-    static final class ListUsers extends ClusterCommand implements Callable<Integer> {
+    static final class ListUsers extends RemoteCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
         @Override
-        public Integer call() {
+        protected void run(ClusterConnection session) {
             List<List<String>> rows = new ArrayList<>();
             var users = Json.array();
-            remote.with(session -> {
-                for (String name : session.accounts()
-                        .userList(AuthUserListRequest.getDefaultInstance())
-                        .getUsersList()) {
-                    List<String> roles = roles(session, name);
-                    rows.add(List.of(name, String.join(", ", roles)));
-                    roles.forEach(users.addObject().put("name", name).putArray("roles")::add);
-                }
-                return ExitCode.OK;
-            });
+            for (String name : RoleResource.users(session)) {
+                List<String> roles = RoleResource.rolesOf(session, name);
+                rows.add(List.of(name, String.join(", ", roles)));
+                roles.forEach(users.addObject().put("name", name).putArray("roles")::add);
+            }
             switch (output) {
                 case json -> screen.json(Json.object().set("users", users));
                 case text -> {
@@ -52,13 +45,6 @@ final class UserCommand {
                     screen.table(rows);
                 }
             }
-            return ExitCode.OK;
-        }
-
-        private static List<String> roles(ClusterConnection session, String name) {
-            return List.copyOf(session.accounts()
-                    .userGet(AuthUserGetRequest.newBuilder().setName(name).build())
-                    .getRolesList());
         }
     }
 

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.cli.ConfigProblems;
+import meridian.cli.local.Installation;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
@@ -17,11 +18,7 @@ import meridian.server.config.InvalidConfigException;
 
 /** What the commands for application files share. */
 abstract class ApplicationCommand extends RemoteCommand {
-    final List<Component<?>> components;
-
-    ApplicationCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    final List<Component<?>> components = Installation.of(context).components();
 
     static List<ResourceType<?>> typesOf(List<Component<?>> components) {
         return components.stream().flatMap(each -> each.resourceType().stream()).toList();

@@ -6,7 +6,6 @@ import java.util.Locale;
 import java.util.Set;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.component.Component;
 import meridian.component.Formats;
 import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplyContext;
@@ -29,10 +28,6 @@ public final class ApplyCommand extends ApplicationCommand {
 
     @Option(names = "--dev", description = "Ignore the file's placement, for the node of `meridian dev`.")
     private boolean singleNode;
-
-    public ApplyCommand(List<Component<?>> components) {
-        super(components);
-    }
 
     @Override
     protected void run(ClusterConnection cluster) {

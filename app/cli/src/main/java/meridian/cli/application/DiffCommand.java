@@ -1,10 +1,8 @@
 package meridian.cli.application;
 
 import java.nio.file.Path;
-import java.util.List;
 import meridian.command.ClusterConnection;
 import meridian.command.Text;
-import meridian.component.Component;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,10 +13,6 @@ import picocli.CommandLine.Parameters;
 public final class DiffCommand extends ApplicationCommand {
     @Parameters(paramLabel = "FILE", description = "The application file, or - for standard input.")
     private Path file = Path.of("");
-
-    public DiffCommand(List<Component<?>> components) {
-        super(components);
-    }
 
     @Override
     protected void run(ClusterConnection cluster) {

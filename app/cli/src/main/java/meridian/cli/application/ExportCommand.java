@@ -12,7 +12,6 @@ import meridian.cluster.VoterPlacement;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.component.Component;
 import meridian.component.application.ApplicationApi;
 import meridian.component.application.ApplicationApi.Application;
 import meridian.component.application.ApplicationApi.Inventory;
@@ -43,10 +42,6 @@ public final class ExportCommand extends ApplicationCommand {
 
     @Option(names = "--schema", description = "Print the JSON schema of application files instead.")
     private boolean schema;
-
-    public ExportCommand(List<Component<?>> components) {
-        super(components);
-    }
 
     @Override
     public Integer call() {

@@ -144,7 +144,7 @@ public final class RoleResource implements ResourceType<RoleResource.Spec> {
         }
     }
 
-    private static List<String> rolesOf(ClusterConnection cluster, String user) {
+    public static List<String> rolesOf(ClusterConnection cluster, String user) {
         return cluster.accounts()
                 .userGet(AuthUserGetRequest.newBuilder().setName(user).build())
                 .getRolesList();
@@ -157,13 +157,13 @@ public final class RoleResource implements ResourceType<RoleResource.Spec> {
                 .contains(role);
     }
 
-    private static List<String> users(ClusterConnection cluster) {
+    public static List<String> users(ClusterConnection cluster) {
         return cluster.accounts()
                 .userList(AuthUserListRequest.getDefaultInstance())
                 .getUsersList();
     }
 
-    private static List<ResourcePermission> permissions(ClusterConnection cluster, String role) {
+    public static List<ResourcePermission> permissions(ClusterConnection cluster, String role) {
         return cluster.access()
                 .listPermissions(
                         ListPermissionsRequest.newBuilder().setRole(role).build())

@@ -1,11 +1,8 @@
 package meridian.cli.certificate;
 
 import java.util.List;
-import meridian.cli.local.ClusterOptions;
-import meridian.cli.local.Installation;
-import meridian.command.BaseCommand;
+import meridian.cli.local.LocalCommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,10 +20,7 @@ public final class CertCommand {
                 "  meridian cert init",
                 "  meridian cert init --nodes n1,n2,n3 --hosts 10.0.0.1,10.0.0.2,db.example.org"
             })
-    public static final class Init extends BaseCommand implements Runnable {
-        @Mixin
-        private ClusterOptions cluster = new ClusterOptions();
-
+    public static final class Init extends LocalCommand implements Runnable {
         @Option(
                 names = "--nodes",
                 paramLabel = "ID",
@@ -42,15 +36,9 @@ public final class CertCommand {
                 description = "Host names and addresses that clients use for the nodes, besides this machine's.")
         private List<String> hosts = List.of();
 
-        private final Installation installation;
-
-        public Init(Installation installation) {
-            this.installation = installation;
-        }
-
         @Override
         public void run() {
-            Certificates certificates = Certificates.in(cluster.folder(installation), disk);
+            Certificates certificates = Certificates.in(cluster.folder(), disk);
             certificates.create();
             nodes.forEach(id -> certificates.issueNode(id, hosts));
             screen.print("Created certificates for " + String.join(", ", nodes) + " and for root in "
@@ -61,10 +49,7 @@ public final class CertCommand {
     @Command(
             description = "Issues a certificate for an additional node.",
             footer = {"", "Examples:", "  meridian cert node n4 --hosts 10.0.0.4"})
-    public static final class Node extends BaseCommand implements Runnable {
-        @Mixin
-        private ClusterOptions cluster = new ClusterOptions();
-
+    public static final class Node extends LocalCommand implements Runnable {
         @Parameters(paramLabel = "ID", description = "The node's id.")
         private String id = "";
 
@@ -75,15 +60,9 @@ public final class CertCommand {
                 description = "Host names and addresses that clients use for the node, besides this machine's.")
         private List<String> hosts = List.of();
 
-        private final Installation installation;
-
-        public Node(Installation installation) {
-            this.installation = installation;
-        }
-
         @Override
         public void run() {
-            Certificates certificates = Certificates.in(cluster.folder(installation), disk);
+            Certificates certificates = Certificates.in(cluster.folder(), disk);
             certificates.issueNode(id, hosts);
             screen.print("Created " + certificates.certificate(id) + " and its key.");
         }
@@ -92,22 +71,13 @@ public final class CertCommand {
     @Command(
             description = "Issues a client certificate that authenticates as the user of that name.",
             footer = {"", "Examples:", "  meridian cert client anna"})
-    public static final class Client extends BaseCommand implements Runnable {
-        @Mixin
-        private ClusterOptions cluster = new ClusterOptions();
-
+    public static final class Client extends LocalCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The user's name.")
         private String name = "";
 
-        private final Installation installation;
-
-        public Client(Installation installation) {
-            this.installation = installation;
-        }
-
         @Override
         public void run() {
-            Certificates certificates = Certificates.in(cluster.folder(installation), disk);
+            Certificates certificates = Certificates.in(cluster.folder(), disk);
             certificates.issueClient(name);
             screen.print("Created " + certificates.certificate(Certificates.clientFile(name)) + " and its key.");
         }

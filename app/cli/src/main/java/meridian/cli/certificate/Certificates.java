@@ -60,8 +60,7 @@ public record Certificates(Path folder, Disk disk) {
                     "There are certificates in " + folder
                             + " already. To create new ones, move that folder away; all certificates issued so far become invalid.");
         }
-        disk.createFolders(folder);
-        disk.hide(folder);
+        disk.createPrivateFolder(folder);
         Authority.create("meridian clients").write(folder, CLIENTS, disk);
         issueClient(ROOT);
         // Written last, because it marks the set as complete.

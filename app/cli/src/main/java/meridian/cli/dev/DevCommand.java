@@ -322,10 +322,8 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
             throw new Failure(ConfigProblems.describe(config == null ? plan.file() : config, e));
         }
         Path temporary = plan.folder().resolve("tmp");
-        disk.createFolders(node.node().data());
-        disk.hide(node.node().data());
-        disk.createFolders(temporary);
-        disk.hide(temporary);
+        disk.createPrivateFolder(node.node().data());
+        disk.createPrivateFolder(temporary);
         disk.replace(plan.file(), yaml.getBytes(StandardCharsets.UTF_8));
         disk.hide(plan.file());
         LocalCluster.createSecret(plan.folder(), disk);

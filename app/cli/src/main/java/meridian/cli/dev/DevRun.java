@@ -7,9 +7,8 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import meridian.base.Machine;
+import meridian.base.Poll;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** One run of a development node in this process, and of the command that uses it. */
 final class DevRun {
     private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
     private static final Duration TERMINATE_AFTER = Duration.ofSeconds(3);
     private static final Duration KILL_AFTER = Duration.ofSeconds(5);
 
@@ -77,12 +75,8 @@ final class DevRun {
     /** It opens after all components have started. */
     private void awaitAdminPort() {
         String url = "http://" + plan.admin().connectable() + "/ready";
-        long begin = Machine.ticker().nanos();
-        while (HttpJson.get(url, ADMIN_TIMEOUT).isEmpty()) {
-            if (Machine.ticker().since(begin).compareTo(ADMIN_TIMEOUT) > 0) {
-                throw new Failure(url + " does not report that the node is ready.");
-            }
-            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        if (!Poll.until(ADMIN_TIMEOUT, () -> HttpJson.get(url, ADMIN_TIMEOUT).isPresent())) {
+            throw new Failure(url + " does not report that the node is ready.");
         }
     }
 

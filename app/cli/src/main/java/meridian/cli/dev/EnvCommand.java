@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.cli.application.RoleResource;
+import meridian.cli.local.Installation;
 import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
@@ -49,11 +50,7 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
             description = "Create a token with only this application's permissions.")
     private @Nullable String application;
 
-    private final List<Component<?>> components;
-
-    public EnvCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
     public void run() {

@@ -20,6 +20,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Certificates;
+import meridian.cli.local.Installation;
 import meridian.cli.local.MemberChanges;
 import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
@@ -83,11 +84,7 @@ public final class InviteCommand extends ClusterCommand implements Callable<Inte
     @Option(names = "--ttl", paramLabel = "TIME", description = "The token's lifetime (default: ${DEFAULT-VALUE}).")
     private String ttl = "15m";
 
-    private final List<Component<?>> components;
-
-    public InviteCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -114,7 +111,7 @@ public final class InviteCommand extends ClusterCommand implements Callable<Inte
                     .put(node.certificateFile(), Bytes.wrap(signer.apply(key)).toUtf8());
             authorities.forEach(issued::put);
             return remote.with(session -> {
-                addIfAbsent(new MemberChanges(session, screen), node.peer().toString());
+                new MemberChanges(session, screen).addIfAbsent(node.peer().toString());
                 return issued;
             });
         };
@@ -153,13 +150,6 @@ public final class InviteCommand extends ClusterCommand implements Callable<Inte
                 hosts.isEmpty() ? id : hosts.getFirst(),
                 region.orElse(existing.region()),
                 zone.orElse(existing.zone().equals(existing.id().name()) ? id : existing.zone()));
-    }
-
-    /** An interrupted join may have added it. */
-    private static void addIfAbsent(MemberChanges members, String peer) {
-        if (members.at(peer).isEmpty()) {
-            members.add(peer, false);
-        }
     }
 
     private Address ownAddress() {

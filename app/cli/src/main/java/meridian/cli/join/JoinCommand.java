@@ -12,6 +12,7 @@ import meridian.base.Bytes;
 import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Authority;
 import meridian.cli.certificate.Certificates;
+import meridian.cli.local.Installation;
 import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -40,11 +41,7 @@ public final class JoinCommand extends BaseCommand implements Callable<Integer> 
             description = "The file to write, with the certificates beside it (default: ${DEFAULT-VALUE}).")
     private Path file = CONFIG_DEFAULT;
 
-    private final List<Component<?>> components;
-
-    public JoinCommand(List<Component<?>> components) {
-        this.components = components;
-    }
+    private final List<Component<?>> components = Installation.of(context).components();
 
     @Override
     public Integer call() throws IOException {
@@ -126,8 +123,7 @@ public final class JoinCommand extends BaseCommand implements Callable<Integer> 
     private void writePrivate(Path target, byte[] content) {
         Path staging = target.resolveSibling(".join");
         Path draft = staging.resolve("draft");
-        disk.createFolders(staging);
-        disk.hide(staging);
+        disk.createPrivateFolder(staging);
         disk.replace(draft, content);
         disk.hide(draft);
         disk.rename(draft, target);

@@ -1,14 +1,18 @@
 package meridian.cli.local;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import meridian.base.Disk;
 import meridian.cli.ConfigFile;
+import meridian.command.LocalNodes;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options that select local nodes. */
-public final class ClusterOptions {
+public final class ClusterOptions implements LocalNodes {
     @Option(
             names = "--data",
             paramLabel = "DIR",
@@ -22,7 +26,15 @@ public final class ClusterOptions {
             description = "The configuration file of one node, or for `up` settings for all of them.")
     private @Nullable Path config;
 
-    public Path folder(Installation installation) {
+    private final Installation installation;
+    private final Disk disk;
+
+    public ClusterOptions(Installation installation, Disk disk) {
+        this.installation = installation;
+        this.disk = disk;
+    }
+
+    public Path folder() {
         return (data == null ? installation.data() : data).toAbsolutePath().normalize();
     }
 
@@ -31,7 +43,7 @@ public final class ClusterOptions {
     }
 
     /** The settings for all nodes that {@code --config} gives; none if it describes one particular node. */
-    public String settings(Installation installation, Disk disk) {
+    public String settings() {
         return config().map(file -> ConfigFile.read(file, installation.components(), disk))
                 .filter(file -> !file.namesNode())
                 .map(ConfigFile::yaml)
@@ -44,25 +56,30 @@ public final class ClusterOptions {
     }
 
     /** Whether {@code --config} describes one specific node. */
-    public boolean namesNode(Installation installation, Disk disk) {
+    public boolean namesNode() {
         return config().filter(file ->
                         ConfigFile.read(file, installation.components(), disk).namesNode())
                 .isPresent();
     }
 
     /** The arguments that select the same nodes in another command. */
-    public String asArguments(Installation installation, Disk disk) {
-        if (namesNode(installation, disk)) {
+    public String asArguments() {
+        if (namesNode()) {
             return " --config " + config().orElseThrow();
         }
-        Path folder = folder(installation);
+        Path folder = folder();
         return folder.equals(installation.data()) ? "" : " --data " + folder;
     }
 
     /** The nodes: the one that {@code --config} names, or all in the folder. */
-    public LocalCluster cluster(Installation installation, Disk disk) {
-        return namesNode(installation, disk)
+    public LocalCluster cluster() {
+        return namesNode()
                 ? LocalCluster.of(config().orElseThrow(), installation.components(), disk)
-                : LocalCluster.in(folder(installation), installation.components(), disk);
+                : LocalCluster.in(folder(), installation.components(), disk);
+    }
+
+    @Override
+    public Map<String, Optional<JsonNode>> request(String page, Duration timeout) {
+        return cluster().request(page, timeout);
     }
 }

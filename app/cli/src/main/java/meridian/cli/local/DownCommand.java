@@ -4,49 +4,35 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import meridian.command.BaseCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 @Command(
         description = "Stops this machine's nodes and keeps their data.",
         footer = {"", "Examples:", "  meridian down", "  meridian down --data /tmp/trial"})
-public final class DownCommand extends BaseCommand implements Callable<Integer> {
+public final class DownCommand extends LocalCommand implements Runnable {
     /** Added to the node's own graceful shutdown timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration KILL_MAX = Duration.ofSeconds(10);
 
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    private final Installation installation;
-
-    public DownCommand(Installation installation) {
-        this.installation = installation;
-    }
-
     @Override
-    public Integer call() {
-        LocalCluster local = cluster.cluster(installation, disk);
+    public void run() {
+        LocalCluster local = cluster.cluster();
         Map<LocalNode, ProcessHandle> running = new LinkedHashMap<>();
         local.nodes().forEach(node -> node.process().ifPresent(process -> running.put(node, process)));
         if (running.isEmpty()) {
             screen.print("No node runs in " + local.folder() + ".");
-            return ExitCode.OK;
+            return;
         }
         running.values().forEach(ProcessHandle::destroy);
         running.forEach((node, process) -> awaitEnd(node, process, screen));
         List<String> stopped = running.keySet().stream().map(LocalNode::id).toList();
         screen.print("Stopped " + String.join(", ", stopped) + ". The data stays in " + local.folder() + ".");
-        return ExitCode.OK;
     }
 
     static void awaitEnd(LocalNode node, ProcessHandle process, Screen screen) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.base.Machine;
+import meridian.command.CommandContext;
 import meridian.command.Screen;
 import meridian.component.Component;
 
@@ -44,6 +45,16 @@ public record Installation(Path home, Path build, Path data, String endpoint, Li
                 .map(data -> new Installation(
                         usual.home, usual.build, Path.of(data).toAbsolutePath(), usual.endpoint, components))
                 .orElse(usual);
+    }
+
+    /** The context that the CLI gives to its own commands. */
+    public interface Context extends CommandContext {
+        Installation installation();
+    }
+
+    /** Returns the installation in which one of the CLI's own commands runs. */
+    public static Installation of(CommandContext context) {
+        return ((Context) context).installation();
     }
 
     private static Path folder(String property) {

@@ -25,20 +25,8 @@ import meridian.node.NodeConfig;
 import meridian.server.config.InvalidConfigException;
 
 /** A local cluster: each {@code <id>.yaml} in its folder is a node's configuration file. */
-public final class LocalCluster {
+public record LocalCluster(Path folder, Disk disk, boolean filesAreOurs, List<LocalNode> nodes) {
     private static final String SUFFIX = ".yaml";
-
-    private final Path folder;
-    private final Disk disk;
-    private final boolean filesAreOurs;
-    private final List<LocalNode> nodes;
-
-    private LocalCluster(Path folder, Disk disk, boolean filesAreOurs, List<LocalNode> nodes) {
-        this.folder = folder;
-        this.disk = disk;
-        this.filesAreOurs = filesAreOurs;
-        this.nodes = List.copyOf(nodes);
-    }
 
     public static LocalCluster in(Path folder, List<Component<?>> components, Disk disk) {
         List<LocalNode> nodes = disk.list(folder).stream()
@@ -83,14 +71,6 @@ public final class LocalCluster {
         } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(file, e));
         }
-    }
-
-    public Path folder() {
-        return folder;
-    }
-
-    public List<LocalNode> nodes() {
-        return nodes;
     }
 
     public boolean isEmpty() {
@@ -212,8 +192,7 @@ public final class LocalCluster {
     public static void createSecret(Path folder, Disk disk) {
         Path file = NodeFile.secret(folder);
         Path hidden = file.resolveSibling("");
-        disk.createFolders(hidden);
-        disk.hide(hidden);
+        disk.createPrivateFolder(hidden);
         Randomness randomness = Machine.randomness();
         String secret = HexFormat.of().toHexDigits(randomness.nextLong())
                 + HexFormat.of().toHexDigits(randomness.nextLong())

@@ -39,6 +39,13 @@ public record MemberChanges(ClusterConnection cluster, Screen screen) {
                         .build());
     }
 
+    /** An interrupted command may have added the voter already. */
+    public void addIfAbsent(String peer) {
+        if (at(peer).isEmpty()) {
+            add(peer, false);
+        }
+    }
+
     public void remove(Member member, boolean drain) {
         if (drain && !member.getName().isEmpty()) {
             drain(member.getName());

@@ -77,8 +77,7 @@ public final class NodeLauncher {
         // It holds messages, objects and the audit log, and other users of this machine may be able to enter its
         // parent.
         Path data = node.config().node().data();
-        disk.createFolders(data);
-        disk.hide(data);
+        disk.createPrivateFolder(data);
         List<String> command = new ArrayList<>();
         // In a session of its own, so that closing the terminal or Ctrl-C in it does not reach the node.
         if (Files.isExecutable(SETSID)) {

@@ -22,12 +22,12 @@ public final class OwnerSecret {
     private OwnerSecret() {}
 
     /** Looks in the selected cluster, and then where the packages and {@code meridian dev} keep their data. */
-    public static Optional<String> find(Address node, ClusterOptions options, Installation installation, Disk disk) {
+    public static Optional<String> find(Address node, ClusterOptions options, Disk disk) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         List<Supplier<List<Path>>> places = List.of(
-                () -> LocalCluster.dataFolders(options.folder(installation), disk),
+                () -> LocalCluster.dataFolders(options.folder(), disk),
                 () -> options.isNamed()
-                        ? options.cluster(installation, disk).nodes().stream()
+                        ? options.cluster().nodes().stream()
                                 .map(each -> each.config().node().data())
                                 .toList()
                         : List.of(),

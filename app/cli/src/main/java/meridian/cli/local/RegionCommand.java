@@ -2,38 +2,25 @@ package meridian.cli.local;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
-import meridian.command.BaseCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Simulates a region failure with local nodes. */
-public abstract class RegionCommand extends BaseCommand implements Callable<Integer> {
+public abstract class RegionCommand extends LocalCommand implements Runnable {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
 
     @Parameters(paramLabel = "REGION", description = "The region's name.")
     private String region = "";
-
-    private final Installation installation;
-
-    private RegionCommand(Installation installation) {
-        this.installation = installation;
-    }
 
     /** Returns a description of the region's new state. */
     abstract String play(List<LocalNode> inside, List<LocalNode> outside);
 
     @Override
-    public Integer call() {
-        List<LocalNode> all = cluster.cluster(installation, disk).nodes();
+    public void run() {
+        List<LocalNode> all = cluster.cluster().nodes();
         List<LocalNode> inside = all.stream()
                 .filter(node -> node.config().node().region().equals(region))
                 .toList();
@@ -44,7 +31,6 @@ public abstract class RegionCommand extends BaseCommand implements Callable<Inte
                 + play(
                         inside,
                         all.stream().filter(node -> !inside.contains(node)).toList()));
-        return ExitCode.OK;
     }
 
     private static void shape(List<LocalNode> inside, List<LocalNode> outside, boolean cut) {
@@ -73,10 +59,6 @@ public abstract class RegionCommand extends BaseCommand implements Callable<Inte
             description = "Simulates a network partition between a region of the local cluster and the others.",
             footer = {"", "Examples:", "  meridian region cut us"})
     public static final class Cut extends RegionCommand {
-        public Cut(Installation installation) {
-            super(installation);
-        }
-
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
             shape(inside, outside, true);
@@ -89,10 +71,6 @@ public abstract class RegionCommand extends BaseCommand implements Callable<Inte
             description = "Reconnects a region that was cut off.",
             footer = {"", "Examples:", "  meridian region heal us"})
     public static final class Heal extends RegionCommand {
-        public Heal(Installation installation) {
-            super(installation);
-        }
-
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
             shape(inside, outside, false);
@@ -105,10 +83,6 @@ public abstract class RegionCommand extends BaseCommand implements Callable<Inte
             description = "Kills the nodes of one region of the local cluster.",
             footer = {"", "Examples:", "  meridian region stop us"})
     public static final class Stop extends RegionCommand {
-        public Stop(Installation installation) {
-            super(installation);
-        }
-
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
             List<ProcessHandle> processes =

@@ -17,11 +17,7 @@ record Resizer(Installation installation, Screen screen, Disk disk, Remote remot
         LocalNode node = cluster.add(place, certificates);
         try {
             NodeLauncher.refusePortsInUse(List.of(node));
-            change(members -> {
-                if (members.at(place.peer()).isEmpty()) {
-                    members.add(place.peer(), false);
-                }
-            });
+            change(members -> members.addIfAbsent(place.peer()));
         } catch (Failure e) {
             disk.delete(node.file());
             throw e;

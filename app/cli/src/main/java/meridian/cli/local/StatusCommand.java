@@ -61,13 +61,10 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
 
-    private final Installation installation;
-
     /** @param cluster a part of {@code remote} */
-    public StatusCommand(Remote remote, ClusterOptions cluster, Installation installation) {
+    public StatusCommand(Remote remote, ClusterOptions cluster) {
         this.remote = remote;
         this.cluster = cluster;
-        this.installation = installation;
     }
 
     @Override
@@ -113,7 +110,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         if (!remote.hosts().isEmpty()) {
             return members();
         }
-        LocalCluster local = cluster.cluster(installation, disk);
+        LocalCluster local = cluster.cluster();
         if (local.isEmpty()) {
             try {
                 return members();
@@ -124,7 +121,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         List<Seen> seen = local.nodes().stream().map(Seen::poll).toList();
         boolean allHere =
                 seen.stream().allMatch(each -> each.status.path("members").size() <= seen.size());
-        return allHere || cluster.namesNode(installation, disk) ? seen : members();
+        return allHere || cluster.namesNode() ? seen : members();
     }
 
     private List<Seen> members() {

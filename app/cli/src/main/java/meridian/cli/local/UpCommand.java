@@ -4,14 +4,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.cli.certificate.Certificates;
-import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Remote;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -41,10 +38,7 @@ import picocli.CommandLine.Option;
             "  meridian up --config /etc/meridian.yaml --foreground",
             "                                     the node that the file describes, as this process"
         })
-public final class UpCommand extends BaseCommand implements Callable<Integer> {
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
+public final class UpCommand extends LocalCommand implements Callable<Integer> {
     @Mixin
     private ClusterPlan plan = new ClusterPlan();
 
@@ -74,17 +68,9 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--user", paramLabel = "NAME", description = "The user who resizes a cluster with access control.")
     private @Nullable String user;
 
-    private final Supplier<Remote> remotes;
-    private final Installation installation;
-
-    public UpCommand(Installation installation, Supplier<Remote> remotes) {
-        this.remotes = remotes;
-        this.installation = installation;
-    }
-
     @Override
     public Integer call() {
-        LocalCluster found = cluster.cluster(installation, disk);
+        LocalCluster found = cluster.cluster();
         if (fresh) {
             found = clear(found);
         }
@@ -127,7 +113,8 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
                         Stream.of("--data=" + found.folder()),
                         Stream.ofNullable(user).map("--user="::concat))
                 .toArray(String[]::new);
-        Resizer resizer = new Resizer(installation, screen, disk, CommandLine.populateCommand(remotes.get(), options));
+        Resizer resizer =
+                new Resizer(installation, screen, disk, CommandLine.populateCommand(context.remote(), options));
         LocalCluster current = found;
         while (current.nodes().size() != size) {
             if (current.nodes().size() > size) {
@@ -140,14 +127,14 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
                         certificates(current.folder(), current, List.of(place)),
                         heap == null ? List.of() : heapOptions(heap));
             }
-            current = cluster.cluster(installation, disk);
+            current = cluster.cluster();
         }
         return current;
     }
 
     /** Most settings take effect only at a start. The settings that the nodes already have are accepted. */
     private void refuseNewSettings(LocalCluster found) {
-        String settings = cluster.settings(installation, disk);
+        String settings = cluster.settings();
         if (settings.isEmpty() || found.running().isEmpty()) {
             return;
         }
@@ -180,12 +167,12 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
                     + ". Stop them first: ./meridian down");
         }
         found.clear();
-        return cluster.cluster(installation, disk);
+        return cluster.cluster();
     }
 
     /** Writes the nodes' files if they are missing or the settings change. */
     private LocalCluster configure(LocalCluster found) {
-        String settings = cluster.settings(installation, disk);
+        String settings = cluster.settings();
         if (!found.isEmpty() && settings.isEmpty()) {
             found.stopped()
                     .forEach(node -> NodeFile.addNewComponents(node, Certificates.in(found.folder(), disk), disk));
@@ -194,7 +181,7 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
         List<NodeFile.Place> places = found.isEmpty()
                 ? plan.places(foreground)
                 : found.nodes().stream().map(NodeFile.Place::of).toList();
-        Path folder = cluster.folder(installation);
+        Path folder = cluster.folder();
         return LocalCluster.create(
                 folder, settings, places, certificates(folder, found, places), installation.components(), disk);
     }
@@ -263,7 +250,7 @@ public final class UpCommand extends BaseCommand implements Callable<Integer> {
                 + String.join(", ", toStart.stream().map(LocalNode::id).toList()));
         new NodeLauncher(installation, disk).start(toStart, heap == null ? List.of() : heapOptions(heap));
         show(local);
-        String same = cluster.asArguments(installation, disk);
+        String same = cluster.asArguments();
         screen.remark("""
 
                 Try:

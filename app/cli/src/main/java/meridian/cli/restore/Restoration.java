@@ -15,26 +15,16 @@ import meridian.spaces.SpaceBackup;
 import meridian.store.SystemKeys;
 import meridian.store.state.StoreMachine;
 
-/** Restores the data folders of a new cluster from a snapshot. No node may be running. */
-public final class Restoration {
+/**
+ * Restores the data folders of a new cluster from a snapshot, as {@link meridian.command.RestoreTarget#restore} describes. No node may
+ * be running.
+ */
+public record Restoration(Disk disk, Path archive, List<Path> spaces, Map<String, byte[]> files) {
 
     private static final String EXTRACTED = "state";
 
-    private final Disk disk;
-    private final Path archive;
-    private final List<Path> spaces;
-    private final Map<String, byte[]> files;
-
     public Restoration(Disk disk, Path archive) {
         this(disk, archive, List.of(), Map.of());
-    }
-
-    /** See {@link meridian.command.RestoreTarget#restore}. */
-    public Restoration(Disk disk, Path archive, List<Path> spaces, Map<String, byte[]> files) {
-        this.files = files;
-        this.spaces = spaces;
-        this.disk = disk;
-        this.archive = archive;
     }
 
     /**
@@ -69,8 +59,7 @@ public final class Restoration {
     }
 
     private void mark(NodeConfig node) {
-        disk.createFolders(marker(node));
-        disk.hide(marker(node));
+        disk.createPrivateFolder(marker(node));
     }
 
     private void fill(NodeConfig node) {

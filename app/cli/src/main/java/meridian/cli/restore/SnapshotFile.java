@@ -3,6 +3,7 @@ package meridian.cli.restore;
 import java.nio.file.Path;
 import java.util.function.UnaryOperator;
 import meridian.base.Disk;
+import meridian.command.Failure;
 import meridian.etcd.snapshot.EtcdSnapshot;
 import meridian.etcd.snapshot.EtcdSnapshotWriter;
 import meridian.server.Refusal;
@@ -13,13 +14,14 @@ import meridian.store.state.ContentImport;
 import meridian.store.state.StoreMachine;
 
 /** A snapshot file: a Meridian archive or an etcd snapshot. */
-public final class SnapshotFile {
-    private final Disk disk;
-    private final Path file;
-
-    public SnapshotFile(Disk disk, Path file) {
-        this.disk = disk;
-        this.file = file;
+public record SnapshotFile(Disk disk, Path file) {
+    /** Returns the absolute path of a file that the user named, or throws {@link Failure} if it does not exist. */
+    public static Path existing(Path file, Disk disk) {
+        Path absolute = file.toAbsolutePath();
+        if (!disk.exists(absolute)) {
+            throw new Failure("There is no file " + absolute + ".");
+        }
+        return absolute;
     }
 
     public boolean isFromEtcd() {
@@ -74,8 +76,7 @@ public final class SnapshotFile {
     public void exportForEtcd(Path target) {
         Path folder = target.resolveSibling(target.getFileName() + ".state");
         disk.delete(folder);
-        disk.createFolders(folder);
-        disk.hide(folder);
+        disk.createPrivateFolder(folder);
         try (StoreMachine machine = StoreMachine.open(folder.resolve("store"), StorageConfig.DEFAULT, disk);
                 EtcdSnapshotWriter writer = new EtcdSnapshotWriter(disk, target)) {
             into(machine, folder.resolve("extracted"));
