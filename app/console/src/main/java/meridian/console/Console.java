@@ -28,16 +28,8 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 
 /** The running console of one node. */
-final class Console implements RunningComponent {
-    private final History history;
-    private final ClusterMonitor watch;
-    private final Map<String, AdminHandler> pages;
-
-    private Console(History history, ClusterMonitor watch, Map<String, AdminHandler> pages) {
-        this.history = history;
-        this.watch = watch;
-        this.pages = Map.copyOf(pages);
-    }
+record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> pagesByPath)
+        implements RunningComponent {
 
     static Console start(ConsoleConfig config, NodeContext node) {
         Path folder = node.folder().resolve("console");
@@ -74,8 +66,9 @@ final class Console implements RunningComponent {
                         _ -> access.publish(),
                         SessionPage.LOGOUT,
                         session::revoke));
-        ClusterMonitor watch = ClusterMonitor.start(
+        ClusterMonitor watch = new ClusterMonitor(
                 node.locality().cluster(), node.cluster(), folder, questions, report.survey(), node.environment());
+        watch.start();
         node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.refresh(), declared));
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);
@@ -93,7 +86,7 @@ final class Console implements RunningComponent {
         pages.put("GET /api/access", guard.forRoot(_ -> access.show(questions)));
 
         addKeys(pages, node, guard);
-        return new Console(history, watch, pages);
+        return new Console(history, watch, Map.copyOf(pages));
     }
 
     private static AdminResponse places(ConsoleConfig config) {
@@ -130,17 +123,7 @@ final class Console implements RunningComponent {
     }
 
     private static ObjectNode cluster(ClusterMonitor watch, Map<String, ConsolePage> declared) {
-        try {
-            return ClusterPage.of(watch.now(), declared);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
-        }
-    }
-
-    @Override
-    public Map<String, AdminHandler> pagesByPath() {
-        return pages;
+        return ClusterPage.of(HttpException.unlessStopping(watch::now), declared);
     }
 
     @Override

@@ -46,12 +46,13 @@ public final class ClusterMonitor implements AutoCloseable {
     private final Condition wanted = lock.newCondition();
     private final Thread thread;
     private final long started;
-    private ClusterView view;
+    private volatile ClusterView view;
     private volatile long watchedAt;
     private long surveyedAt;
     private volatile FaultTolerance tolerance = FaultTolerance.NOT_CHECKED;
 
-    private ClusterMonitor(
+    /** @param questions queries for {@code facts} */
+    public ClusterMonitor(
             String name,
             Cluster cluster,
             Path folder,
@@ -70,22 +71,13 @@ public final class ClusterMonitor implements AutoCloseable {
         this.thread = Tasks.service("console-watch", this::run);
     }
 
-    /** @param questions queries for {@code facts} */
-    public static ClusterMonitor start(
-            String name,
-            Cluster cluster,
-            Path folder,
-            NodeQueries questions,
-            FaultTolerance.Survey survey,
-            Environment ports) {
-        ClusterMonitor watch = new ClusterMonitor(name, cluster, folder, questions, survey, ports);
-        watch.thread.start();
-        return watch;
+    public void start() {
+        thread.start();
     }
 
     /** Returns the cluster's status, and waits for the next poll if the last one is old. */
     public ClusterView now() throws InterruptedException {
-        ClusterView last = latest();
+        ClusterView last = view;
         return ports.clock().unixMillis() - last.at() < 2 * PAUSE_WATCHED.toMillis()
                 ? last
                 : after(last.at(), TIMEOUT.plus(PAUSE_WATCHED));
@@ -93,19 +85,10 @@ public final class ClusterMonitor implements AutoCloseable {
 
     /** Returns the cluster status from responses received after this call only, without cached data. */
     public ClusterView refresh() throws InterruptedException {
-        ClusterView last = latest();
+        ClusterView last = view;
         return poll(
                 new ClusterView(last.cluster(), last.seenFrom(), 0, List.of(), List.of()),
                 questions.request("facts", Json.object(), TIMEOUT_OF_COMMANDS));
-    }
-
-    private ClusterView latest() {
-        lock.lock();
-        try {
-            return view;
-        } finally {
-            lock.unlock();
-        }
     }
 
     /** Waits for a poll later than {@code at}; returns the last one on timeout. */
@@ -157,7 +140,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private void poll() throws InterruptedException {
         try {
             surveyIfWatched();
-            ClusterView before = latest();
+            ClusterView before = view;
             ClusterView after = poll(before, questions.request("facts", Json.object(), TIMEOUT));
             if (!after.events().equals(before.events()) || before.nodes().isEmpty()) {
                 memory.write(after);

@@ -71,14 +71,9 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
 
     private static ArrayNode certificates(NodeQueries nodes) {
         ArrayNode all = Json.array();
-        try {
-            for (Map.Entry<String, JsonNode> reported :
-                    nodes.request(ABOUT, Json.object(), TIMEOUT).entrySet()) {
-                reported.getValue().forEach(each -> all.add(((ObjectNode) each).put("node", reported.getKey())));
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
+        for (Map.Entry<String, JsonNode> reported :
+                nodes.forPage(ABOUT, Json.object(), TIMEOUT).entrySet()) {
+            reported.getValue().forEach(each -> all.add(((ObjectNode) each).put("node", reported.getKey())));
         }
         return all;
     }

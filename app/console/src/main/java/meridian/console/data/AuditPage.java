@@ -26,23 +26,16 @@ import meridian.server.Json;
 /**
  * The merged audit logs of all nodes, newest first. Each node reads a bounded part of its own log; the next page
  * continues from there.
+ *
+ * @param folder the node's data folder
  */
-public final class AuditPage {
+public record AuditPage(Disk disk, Path folder) {
     /** Topic of the node query. */
     public static final String ABOUT = "audit";
 
     private static final List<String> FILTERS = List.of("user", "outcome", "action");
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final long BYTES_MAX = 16 << 20;
-
-    private final Disk disk;
-    private final Path folder;
-
-    /** @param folder the node's data folder */
-    public AuditPage(Disk disk, Path folder) {
-        this.disk = disk;
-        this.folder = folder;
-    }
 
     /** This node's entries up to a given time. */
     public JsonNode report(JsonNode question) {
@@ -106,22 +99,14 @@ public final class AuditPage {
                 question.parameter(name).filter(text -> !text.isEmpty()).ifPresent(text -> requested.put(name, text)));
         List<ObjectNode> found = new ArrayList<>();
         long horizon = 0;
-        for (Map.Entry<String, JsonNode> reported : request(nodes, requested).entrySet()) {
+        for (Map.Entry<String, JsonNode> reported :
+                nodes.forPage(ABOUT, requested, TIMEOUT).entrySet()) {
             horizon = Math.max(horizon, reported.getValue().path("readUpTo").asLong());
             reported.getValue()
                     .path("entries")
                     .forEach(entry -> found.add(((ObjectNode) entry).put("node", reported.getKey())));
         }
         return AdminResponse.json(AdminResponse.OK, page(found, begin, horizon, limit));
-    }
-
-    private static Map<String, JsonNode> request(NodeQueries nodes, ObjectNode requested) {
-        try {
-            return nodes.request(ABOUT, requested, TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
-        }
     }
 
     /**

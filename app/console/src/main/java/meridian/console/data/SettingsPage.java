@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import meridian.component.HttpException;
 import meridian.component.NodeReport;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminResponse;
@@ -54,28 +53,22 @@ public record SettingsPage(NodeReport report) {
     }
 
     public AdminResponse show(NodeQueries nodes) {
-        try {
-            Map<String, JsonNode> reported = nodes.request(ABOUT, Json.object(), TIMEOUT);
-            ObjectNode page = Json.object();
-            ArrayNode all = page.putArray("nodes");
-            Map<String, Set<String>> values = new LinkedHashMap<>();
-            reported.forEach((node, entries) -> {
-                all.addObject().put("id", node).set("entries", entries);
-                entries.forEach(
-                        entry -> values.computeIfAbsent(entry.path("key").asText(), _ -> new HashSet<>())
-                                .add(entry.path("value").asText()));
-            });
-            ArrayNode differences = page.putArray("differences");
-            values.forEach((key, found) -> {
-                if (found.size() > 1 && !isOfOneNode(key)) {
-                    differences.add(key);
-                }
-            });
-            return AdminResponse.json(AdminResponse.OK, page);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
-        }
+        Map<String, JsonNode> reported = nodes.forPage(ABOUT, Json.object(), TIMEOUT);
+        ObjectNode page = Json.object();
+        ArrayNode all = page.putArray("nodes");
+        Map<String, Set<String>> values = new LinkedHashMap<>();
+        reported.forEach((node, entries) -> {
+            all.addObject().put("id", node).set("entries", entries);
+            entries.forEach(entry -> values.computeIfAbsent(entry.path("key").asText(), _ -> new HashSet<>())
+                    .add(entry.path("value").asText()));
+        });
+        ArrayNode differences = page.putArray("differences");
+        values.forEach((key, found) -> {
+            if (found.size() > 1 && !isOfOneNode(key)) {
+                differences.add(key);
+            }
+        });
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
     /** A node's identity and listen addresses always differ between nodes. */

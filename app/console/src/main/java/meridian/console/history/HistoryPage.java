@@ -16,7 +16,7 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 
 /** Cluster-wide charts: the queried node aggregates the samples of all nodes. */
-public final class HistoryPage {
+public record HistoryPage(History history, Clock clock) {
     /** Topic of the node query. */
     public static final String ABOUT = "history";
 
@@ -29,18 +29,10 @@ public final class HistoryPage {
     /** Default number of charts. */
     private static final int METRICS = 6;
 
-    private final History history;
-    private final Clock clock;
-
-    public HistoryPage(History history, Clock clock) {
-        this.history = history;
-        this.clock = clock;
-    }
-
     /** This node's samples. */
     public JsonNode report(JsonNode question) {
-        TimeGrid wanted = span(question.path("span"));
-        TimeGrid days = span(question.path("days"));
+        TimeGrid wanted = Json.MAPPER.convertValue(question.path("span"), TimeGrid.class);
+        TimeGrid days = Json.MAPPER.convertValue(question.path("days"), TimeGrid.class);
         ObjectNode response = Json.object();
         for (JsonNode name : question.path("names")) {
             ObjectNode metric = response.putObject(name.asText());
@@ -52,17 +44,6 @@ public final class HistoryPage {
             }
         }
         return response;
-    }
-
-    private static ObjectNode write(TimeGrid span) {
-        return Json.object().put("first", span.first()).put("step", span.step()).put("count", span.count());
-    }
-
-    private static TimeGrid span(JsonNode json) {
-        return new TimeGrid(
-                json.path("first").asLong(),
-                json.path("step").asLong(),
-                json.path("count").asInt());
     }
 
     private static ArrayNode write(Curve values) {
@@ -105,9 +86,9 @@ public final class HistoryPage {
                 .toList();
         ObjectNode requested = Json.object();
         metrics.forEach(metric -> requested.withArray("names").add(metric.name()));
-        requested.set("span", write(span));
-        requested.set("days", write(days));
-        Map<String, JsonNode> reported = request(nodes, requested);
+        requested.set("span", Json.tree(span));
+        requested.set("days", Json.tree(days));
+        Map<String, JsonNode> reported = nodes.forPage(ABOUT, requested, TIMEOUT);
         Optional<String> node = question.parameter("node").filter(id -> !id.isEmpty());
         node.ifPresent(id -> reported.keySet().retainAll(List.of(id)));
 
@@ -120,15 +101,6 @@ public final class HistoryPage {
                 .map(each -> each.describe(describe(each.metric()), now))
                 .forEach(json -> series.add(node.map(id -> json.put("node", id)).orElse(json)));
         return AdminResponse.json(AdminResponse.OK, page);
-    }
-
-    private static Map<String, JsonNode> request(NodeQueries nodes, ObjectNode requested) {
-        try {
-            return nodes.request(ABOUT, requested, TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
-        }
     }
 
     private static long number(AdminRequest question, String name, long fallback) {
