@@ -22,19 +22,22 @@ import meridian.store.Transaction;
  * @param <T> the result type on success
  */
 abstract class AcquireAttempt<T> implements Waiter {
-    private final Claim<T> claim;
-    private final Store store;
-    private final WaitQueues queues;
-    private final Keys keys;
+    final Claim<T> claim;
+    final Store store;
+    final ReferenceCounted<Keys, WaitQueue> queues;
+    final Keys keys;
     private final AcquireMode mode;
     private final boolean mayWait;
-    private final long lease;
+    final long lease;
     private final Limit attempts;
+    private final T sessionEnded;
+    private final T givenUp;
     private int attempt;
     private Ticket ticket;
     private Position requested = new Position(0, true);
 
-    AcquireAttempt(Claim<T> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
+    AcquireAttempt(
+            Claim<T> claim, QueuedResource resource, Keys keys, AcquireRequest request, T sessionEnded, T givenUp) {
         this.claim = claim;
         this.store = resource.store();
         this.queues = resource.queues();
@@ -43,6 +46,8 @@ abstract class AcquireAttempt<T> implements Waiter {
         this.mayWait = request.mayWait();
         this.lease = request.lease();
         this.attempts = resource.attempts();
+        this.sessionEnded = sessionEnded;
+        this.givenUp = givenUp;
         this.ticket = new Ticket(0, request.key());
     }
 
@@ -54,32 +59,8 @@ abstract class AcquireAttempt<T> implements Waiter {
     /** Its turn has come. */
     abstract void won(KeyValue own, Reply.Header header, int order);
 
-    abstract T sessionEnded();
-
-    abstract T givenUp();
-
-    final Claim<T> claim() {
-        return claim;
-    }
-
-    final Store store() {
-        return store;
-    }
-
-    final Keys keys() {
-        return keys;
-    }
-
     final Bytes key() {
         return ticket.key();
-    }
-
-    final long lease() {
-        return lease;
-    }
-
-    final WaitQueues queues() {
-        return queues;
     }
 
     @Override
@@ -219,7 +200,7 @@ abstract class AcquireAttempt<T> implements Waiter {
                 .whenComplete(
                         (reply, _) -> claim.end(
                                 reply instanceof Reply.Refused<LeaseStatus>(StoreError.LeaseNotFound _)
-                                        ? done(sessionEnded())
+                                        ? done(sessionEnded)
                                         : Reply.notApplied(
                                                 Refusal.OVERTAKEN,
                                                 "its key was removed from the queue, as when another attempt of the same session is canceled")));
@@ -241,9 +222,9 @@ abstract class AcquireAttempt<T> implements Waiter {
     public final void left(boolean mayHold, boolean last) {
         leaveLine();
         if (!last) {
-            claim.end(givenUp());
+            claim.end(givenUp);
         } else if (mayHold) {
-            withdrawUnlessHeld(done(givenUp()));
+            withdrawUnlessHeld(done(givenUp));
         } else {
             abort();
         }
@@ -278,7 +259,7 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     final void abort() {
-        withdraw(done(givenUp()));
+        withdraw(done(givenUp));
     }
 
     /** @param end the outcome once it is certainly out of the queue */

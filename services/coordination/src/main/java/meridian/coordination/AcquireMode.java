@@ -25,7 +25,10 @@ sealed interface AcquireMode {
     /** Returns the value of its key. */
     Bytes value();
 
-    QueueProgress progress(Ticket ticket, QueueSnapshot snapshot);
+    /** Unless the mode shares the name, the turn belongs to the first entry. */
+    default QueueProgress progress(Ticket ticket, QueueSnapshot snapshot) {
+        return snapshot.isFirst(ticket) ? new QueueProgress.Now(0) : new QueueProgress.Later();
+    }
 
     /** Returns why its turn can never come in the current state. */
     default Optional<String> rejection(Ticket ticket, QueueSnapshot snapshot) {
@@ -33,7 +36,9 @@ sealed interface AcquireMode {
     }
 
     /** Returns whether a new request would be granted immediately. */
-    boolean fits(QueueSnapshot snapshot);
+    default boolean fits(QueueSnapshot snapshot) {
+        return snapshot.isEmpty();
+    }
 
     /** Returns the new value for the session's key, which is already in the queue; empty if the modes conflict. */
     default Optional<Bytes> joined(Bytes reported) {
@@ -80,16 +85,6 @@ sealed interface AcquireMode {
     /** Leadership: it is first in the queue, and its key holds the proclaimed value. */
     record Leading(Bytes value) implements AcquireMode {
         @Override
-        public QueueProgress progress(Ticket ticket, QueueSnapshot snapshot) {
-            return snapshot.isFirst(ticket) ? new QueueProgress.Now(0) : new QueueProgress.Later();
-        }
-
-        @Override
-        public boolean fits(QueueSnapshot snapshot) {
-            return snapshot.isEmpty();
-        }
-
-        @Override
         public Optional<Bytes> joined(Bytes reported) {
             return Optional.of(value);
         }
@@ -100,16 +95,6 @@ sealed interface AcquireMode {
         @Override
         public Bytes value() {
             return EXCLUSIVE;
-        }
-
-        @Override
-        public QueueProgress progress(Ticket ticket, QueueSnapshot snapshot) {
-            return snapshot.isFirst(ticket) ? new QueueProgress.Now(0) : new QueueProgress.Later();
-        }
-
-        @Override
-        public boolean fits(QueueSnapshot snapshot) {
-            return snapshot.isEmpty();
         }
 
         /** An upgrading reader would wait for the other readers, and deadlock with any that also upgrade. */

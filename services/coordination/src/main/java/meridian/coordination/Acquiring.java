@@ -3,17 +3,24 @@ package meridian.coordination;
 import java.util.List;
 import meridian.store.KeyValue;
 import meridian.store.Reply;
+import meridian.store.Result;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
 /** An attempt to hold something. */
 abstract class Acquiring extends AcquireAttempt<Acquisition> {
     Acquiring(Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
-        super(claim, resource, keys, request);
+        super(claim, resource, keys, request, new Acquisition.SessionEnded(), new Acquisition.GivenUp());
     }
 
-    final void winAtOnce(Reply.Header header) {
-        if (claim().isCancelled()) {
+    /** Wins at once if the queue was empty, and otherwise waits in it. */
+    final void entered(boolean wasEmpty, List<Result> results, Reply.Header header) {
+        if (!wasEmpty) {
+            stand((Result.Nested) results.getFirst(), header);
+            return;
+        }
+        standsAt(header.revision());
+        if (claim.isCancelled()) {
             abort();
         } else {
             hold(header);
@@ -31,7 +38,7 @@ abstract class Acquiring extends AcquireAttempt<Acquisition> {
     }
 
     private void takeOver() {
-        store().transact(new Transaction(
+        store.transact(new Transaction(
                         List.of(ticket().isThere(), mode().isMetAt(key())), List.of(TxnOps.rewrite(key())), List.of()))
                 .thenAccept(outcome -> {
                     if (!(outcome
@@ -46,16 +53,6 @@ abstract class Acquiring extends AcquireAttempt<Acquisition> {
     }
 
     private void hold(Reply.Header header) {
-        claim().end(new Acquisition.Held(QueuedResource.hold(ticket(), lease(), mode())), header);
-    }
-
-    @Override
-    final Acquisition sessionEnded() {
-        return new Acquisition.SessionEnded();
-    }
-
-    @Override
-    final Acquisition givenUp() {
-        return new Acquisition.GivenUp();
+        claim.end(new Acquisition.Held(QueuedResource.hold(ticket(), lease, mode())), header);
     }
 }

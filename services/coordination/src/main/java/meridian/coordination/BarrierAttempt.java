@@ -22,14 +22,14 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
     private final Bytes round;
 
     BarrierAttempt(Claim<BarrierResult> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
-        super(claim, resource, keys, request);
+        super(claim, resource, keys, request, new BarrierResult.SessionEnded(), new BarrierResult.GivenUp());
         this.round = keys.round();
     }
 
     @Override
     void begin() {
-        Operation put = TxnOps.put(key(), mode().value(), lease());
-        store().transact(new Transaction(
+        Operation put = TxnOps.put(key(), mode().value(), lease);
+        store.transact(new Transaction(
                         List.of(TxnOps.isThere(round)),
                         List.of(TxnOps.putOrRead(key(), put)),
                         List.of(put, TxnOps.put(round, Bytes.utf8("0"), 0))))
@@ -38,7 +38,7 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
 
     private void arrived(Reply<TransactionResult> outcome) {
         if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
-            claim().end(outcome.failure());
+            claim.end(outcome.failure());
         } else if (result.succeeded()) {
             stand((Result.Nested) result.results().getFirst(), header);
         } else {
@@ -55,13 +55,13 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
 
     @Override
     void won(KeyValue own, Reply.Header header, int order) {
-        claim().end(new BarrierResult.Passed(order));
+        claim.end(new BarrierResult.Passed(order));
     }
 
     /** Reads the rounds key first, because the party may only leave while that is unchanged. */
     @Override
     void withdraw(Reply<BarrierResult> end) {
-        TxnOps.read(store(), KeyRange.single(round)).thenAccept(outcome -> {
+        TxnOps.read(store, KeyRange.single(round)).thenAccept(outcome -> {
             if (outcome instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header _)) {
                 withdraw(end, read.keyValues().stream().findFirst());
             } else {
@@ -75,14 +75,14 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
             staysInLine("too many conflicts on the barrier: " + tries());
         } else if (BarrierGenerations.isPassed(ticket(), rounds)) {
             // The queue will notify it.
-            queues().enter(keys()).join(this);
+            queues.enter(keys).join(this);
         } else {
             Bytes reported = rounds.map(KeyValue::value).orElse(Bytes.EMPTY);
             // Each completed round changes its value; other leaving parties do not, and so do not conflict.
             Comparison isSameRound = rounds.isPresent()
                     ? TxnOps.says(round, Comparison.Relation.EQUAL, reported)
                     : TxnOps.wasCreatedAt(round, 0);
-            store().transact(new Transaction(
+            store.transact(new Transaction(
                             List.of(TxnOps.isUnchanged(key(), requested().revision()), isSameRound),
                             // Writing it too keeps a node that saw the round full with this party from completing it.
                             List.of(TxnOps.delete(key()), TxnOps.put(round, reported, 0)),
@@ -95,7 +95,7 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
         if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header _))) {
             staysInLine(outcome);
         } else if (result.succeeded()) {
-            claim().end(end);
+            claim.end(end);
         } else {
             // If the key is gone, it may have been counted before.
             findOwn(result).ifPresentOrElse(own -> stays(own, end), this::keyIsGone);
@@ -108,15 +108,5 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
         } else {
             staysForAnother();
         }
-    }
-
-    @Override
-    BarrierResult sessionEnded() {
-        return new BarrierResult.SessionEnded();
-    }
-
-    @Override
-    BarrierResult givenUp() {
-        return new BarrierResult.GivenUp();
     }
 }

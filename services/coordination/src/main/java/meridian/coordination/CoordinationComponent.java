@@ -11,7 +11,9 @@ import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.coordination.command.CoordinationCommands;
+import meridian.coordination.command.ElectCommand;
+import meridian.coordination.command.LockCommand;
+import meridian.coordination.command.SemaphoreCommand;
 import meridian.coordination.console.LocksPage;
 import meridian.server.AdminHandler;
 import meridian.server.config.Fields;
@@ -54,7 +56,10 @@ public final class CoordinationComponent implements Component<CoordinationConfig
 
     @Override
     public List<CommandEntry> commands() {
-        return CoordinationCommands.all();
+        return List.of(
+                CommandEntry.of("lock", () -> new LockCommand()),
+                CommandEntry.of("semaphore", () -> new SemaphoreCommand()),
+                CommandEntry.of("elect", () -> new ElectCommand()));
     }
 
     @Override

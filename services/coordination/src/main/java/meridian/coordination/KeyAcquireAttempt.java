@@ -4,7 +4,6 @@ import java.util.List;
 import meridian.base.Urgency;
 import meridian.store.Operation;
 import meridian.store.Reply;
-import meridian.store.Result;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
@@ -20,25 +19,23 @@ final class KeyAcquireAttempt extends Acquiring {
      */
     @Override
     void begin() {
-        Operation put = TxnOps.put(key(), mode().value(), lease());
+        Operation put = TxnOps.put(key(), mode().value(), lease);
         Transaction transaction = new Transaction(
-                List.of(TxnOps.isEmpty(keys().all())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
-        store().transact(transaction, urgency()).thenAccept(this::entered);
+                List.of(TxnOps.isEmpty(keys.all())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
+        store.transact(transaction, urgency()).thenAccept(this::entered);
     }
 
     /** At the end of a long queue an entry has no effect until others release, so it is batched with their writes. */
     private Urgency urgency() {
-        return mayWait() && queues().isLong(keys()) ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
+        boolean isLong = queues.peek(keys).filter(WaitQueue::isLong).isPresent();
+        return mayWait() && isLong ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
     }
 
     private void entered(Reply<TransactionResult> outcome) {
         if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
-            claim().end(outcome.failure());
-        } else if (result.succeeded()) {
-            standsAt(header.revision());
-            winAtOnce(header);
+            claim.end(outcome.failure());
         } else {
-            stand((Result.Nested) result.results().getFirst(), header);
+            entered(result.succeeded(), result.results(), header);
         }
     }
 }

@@ -4,13 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A subscription to an election, until it is closed. */
 public final class Observation implements AutoCloseable {
-    private final WaitQueues queues;
+    private final ReferenceCounted<Keys, WaitQueue> queues;
     private final Keys keys;
     private final LeaderObserver observer;
     private @Nullable WaitQueue queue;
     private boolean closed;
 
-    Observation(WaitQueues queues, Keys keys, LeaderObserver observer) {
+    Observation(ReferenceCounted<Keys, WaitQueue> queues, Keys keys, LeaderObserver observer) {
         this.queues = queues;
         this.keys = keys;
         this.observer = observer;

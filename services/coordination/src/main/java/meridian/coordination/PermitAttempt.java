@@ -27,11 +27,11 @@ final class PermitAttempt extends Acquiring {
     /** If the total is too small, nothing is written that would have to be withdrawn. */
     @Override
     void begin() {
-        Operation put = TxnOps.put(key(), permits.value(), lease());
+        Operation put = TxnOps.put(key(), permits.value(), lease);
         Operation enter = TxnOps.nested(
-                List.of(TxnOps.isEmpty(keys().ofSessions())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
-        Bytes record = keys().permits();
-        store().transact(new Transaction(
+                List.of(TxnOps.isEmpty(keys.ofSessions())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
+        Bytes record = keys.permits();
+        store.transact(new Transaction(
                         List.of(PermitQuota.isAtLeast(record, permits.count())),
                         List.of(enter),
                         List.of(TxnOps.read(record), TxnOps.read(key()))))
@@ -40,9 +40,10 @@ final class PermitAttempt extends Acquiring {
 
     private void entered(Reply<TransactionResult> outcome) {
         if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
-            claim().end(outcome.failure());
+            claim.end(outcome.failure());
         } else if (result.succeeded()) {
-            entered((Result.Nested) result.results().getFirst(), header);
+            Result.Nested entry = (Result.Nested) result.results().getFirst();
+            entered(entry.succeeded(), entry.results(), header);
         } else {
             refused(
                     TxnOps.found(result.results().getFirst()),
@@ -53,19 +54,10 @@ final class PermitAttempt extends Acquiring {
     /** @param own the key that an earlier try of this attempt wrote, when there were more permits */
     private void refused(List<KeyValue> record, List<KeyValue> own) {
         if (own.isEmpty()) {
-            String why = new QueueSnapshot(keys(), record).quota().tooMany(permits.count());
-            claim().end(Reply.notApplied(Refusal.INVALID, why));
+            String why = new QueueSnapshot(keys, record).quota().tooMany(permits.count());
+            claim.end(Reply.notApplied(Refusal.INVALID, why));
         } else {
             joinEarlierSelf(own.getFirst());
-        }
-    }
-
-    private void entered(Result.Nested outcome, Reply.Header header) {
-        if (outcome.succeeded()) {
-            standsAt(header.revision());
-            winAtOnce(header);
-        } else {
-            stand((Result.Nested) outcome.results().getFirst(), header);
         }
     }
 }

@@ -46,12 +46,7 @@ final class QueueSnapshot {
         KeyValue keyValue = event.keyValue();
         if (isSaid(keyValue.key())) {
             reportedAt = event.revision();
-            send(
-                    keyValue.key(),
-                    switch (event.kind()) {
-                        case DELETE -> Optional.empty();
-                        case PUT -> Optional.of(keyValue);
-                    });
+            send(keyValue.key(), event.kind() == WatchEvent.Kind.PUT ? Optional.of(keyValue) : Optional.empty());
             return Optional.empty();
         }
         return switch (event.kind()) {

@@ -28,7 +28,7 @@ import meridian.store.Transaction;
  */
 final class QueuedResource {
     private final Store store;
-    private final WaitQueues queues;
+    private final ReferenceCounted<Keys, WaitQueue> queues;
     private final Threads threads;
     private final CoordinationConfig config;
     private final Randomness randomness;
@@ -41,7 +41,8 @@ final class QueuedResource {
     QueuedResource(
             Store store, CoordinationConfig config, Threads threads, Randomness randomness, AtomicLong queueBytes) {
         this.store = store;
-        this.queues = new WaitQueues(store, config, threads, queueBytes);
+        this.queues = new ReferenceCounted<>(
+                keys -> new WaitQueue(keys, store, config, threads, queueBytes), WaitQueue::close);
         this.threads = threads;
         this.config = config;
         this.randomness = randomness;
@@ -51,7 +52,8 @@ final class QueuedResource {
         return store;
     }
 
-    WaitQueues queues() {
+    /** Returns the queues that this node's clients wait in or observe. */
+    ReferenceCounted<Keys, WaitQueue> queues() {
         return queues;
     }
 

@@ -25,17 +25,11 @@ public final class SharedReference {
     }
 
     public CompletableFuture<Reply<Change>> set(Optional<Bytes> update) {
-        return change(_ -> Outcome.applied(update));
+        return sharedValues.change(key, _ -> Outcome.applied(update));
     }
 
     /** Sets the value if it is the expected one. */
     public CompletableFuture<Reply<Change>> compareAndSet(Optional<Bytes> expected, Optional<Bytes> update) {
-        return change(before -> Outcome.applied(before.equals(expected) ? update : before));
-    }
-
-    private CompletableFuture<Reply<Change>> change(SharedValue.Change change) {
-        return sharedValues
-                .change(key, change)
-                .thenApply(outcome -> outcome.map(changed -> new Change(changed.before(), changed.after())));
+        return sharedValues.change(key, before -> Outcome.applied(before.equals(expected) ? update : before));
     }
 }

@@ -12,6 +12,7 @@ import meridian.base.KeyRange;
 import meridian.base.Limit;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
+import meridian.coordination.SharedReference.Change;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.Reply;
@@ -52,14 +53,11 @@ final class SharedValue {
     }
 
     /** Computes the new value; not applied if the current value is invalid for it. */
-    interface Change {
+    interface Update {
         Outcome<Optional<Bytes>> after(Optional<Bytes> before);
     }
 
-    /** The value before a change and after it. */
-    record Changed(Optional<Bytes> before, Optional<Bytes> after) {}
-
-    private record PendingRequest(Change change, CompletableFuture<Reply<Changed>> response) {}
+    private record PendingRequest(Update change, CompletableFuture<Reply<Change>> response) {}
 
     /** @param revision the one that wrote the value, or 0 if there is none */
     private record Found(Optional<Bytes> value, long revision) {
@@ -71,7 +69,7 @@ final class SharedValue {
         }
     }
 
-    CompletableFuture<Reply<Changed>> change(Change change) {
+    CompletableFuture<Reply<Change>> change(Update change) {
         PendingRequest requested = new PendingRequest(change, new CompletableFuture<>());
         synchronized (lock) {
             waiting.add(requested);
@@ -101,7 +99,7 @@ final class SharedValue {
         if (known == null) {
             attempt.read();
         } else {
-            attempt.apply(known, false);
+            attempt.apply(known, false, new Reply.Header(0, 0));
         }
     }
 
@@ -125,17 +123,13 @@ final class SharedValue {
         }
 
         /** @param isNew whether it was read after all these changes were requested */
-        void apply(Found found, boolean isNew) {
-            apply(found, isNew, new Reply.Header(0, 0));
-        }
-
-        private void apply(Found found, boolean isNew, Reply.Header header) {
-            List<Outcome<Changed>> ends = new ArrayList<>(together.size());
+        void apply(Found found, boolean isNew, Reply.Header header) {
+            List<Outcome<Change>> ends = new ArrayList<>(together.size());
             Optional<Bytes> value = found.value;
             for (PendingRequest requested : together) {
                 Optional<Bytes> before = value;
                 Outcome<Optional<Bytes>> after = requested.change.after(before);
-                ends.add(after.map(it -> new Changed(before, it)));
+                ends.add(after.map(it -> new Change(before, it)));
                 value = after instanceof Outcome.Applied<Optional<Bytes>>(Optional<Bytes> next) ? next : before;
             }
             if (!value.equals(found.value)) {
@@ -148,7 +142,7 @@ final class SharedValue {
             }
         }
 
-        private void write(Found found, Optional<Bytes> value, List<Outcome<Changed>> ends) {
+        private void write(Found found, Optional<Bytes> value, List<Outcome<Change>> ends) {
             if (!attempts.allows(++number)) {
                 known = null;
                 endAll(Reply.notApplied(
@@ -163,7 +157,7 @@ final class SharedValue {
                     .thenAccept(outcome -> written(outcome, value, ends));
         }
 
-        private void written(Reply<TransactionResult> outcome, Optional<Bytes> value, List<Outcome<Changed>> ends) {
+        private void written(Reply<TransactionResult> outcome, Optional<Bytes> value, List<Outcome<Change>> ends) {
             switch (outcome) {
                 case Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header) -> {
                     if (result.succeeded()) {
@@ -194,7 +188,7 @@ final class SharedValue {
             next();
         }
 
-        private void end(List<Outcome<Changed>> ends, Reply.Header header) {
+        private void end(List<Outcome<Change>> ends, Reply.Header header) {
             respond(i -> Reply.of(ends.get(i), header));
         }
 
@@ -202,7 +196,7 @@ final class SharedValue {
             respond(_ -> outcome.failure());
         }
 
-        private void respond(IntFunction<Reply<Changed>> how) {
+        private void respond(IntFunction<Reply<Change>> how) {
             for (int i = 0; i < together.size(); i++) {
                 together.get(i).response.complete(how.apply(i));
             }

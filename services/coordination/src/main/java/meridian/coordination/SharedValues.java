@@ -24,13 +24,14 @@ final class SharedValues {
         this.open = new ReferenceCounted<>(key -> new SharedValue(key, store, config.attempts()), _ -> {});
     }
 
-    CompletableFuture<Reply<SharedValue.Changed>> change(Bytes key, SharedValue.Change change) {
+    CompletableFuture<Reply<SharedReference.Change>> change(Bytes key, SharedValue.Update change) {
         int number = underWay.incrementAndGet();
         if (!changes.allows(number)) {
             underWay.decrementAndGet();
             return CompletableFuture.completedFuture(new Reply.Refused<>(new StoreError.TooManyRequests(changes)));
         }
-        CompletableFuture<Reply<SharedValue.Changed>> response = open.enter(key).change(change);
+        CompletableFuture<Reply<SharedReference.Change>> response =
+                open.enter(key).change(change);
         response.whenComplete((_, _) -> {
             open.leave(key);
             underWay.decrementAndGet();

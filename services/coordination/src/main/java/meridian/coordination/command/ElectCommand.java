@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
             "  meridian elect scheduler node-a",
             "  meridian elect --listen scheduler"
         })
-final class ElectCommand extends ClusterCommand implements Callable<Integer> {
+public final class ElectCommand extends ClusterCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The election's name.")
     private String name = "";
 

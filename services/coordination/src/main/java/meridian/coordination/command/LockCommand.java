@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "  meridian lock nightly -- ./backup.sh",
             "  meridian lock nightly --ttl 30 -- sh -c 'echo my fence is $MERIDIAN_FENCE'"
         })
-final class LockCommand extends ClusterCommand implements Callable<Integer> {
+public final class LockCommand extends ClusterCommand implements Callable<Integer> {
     private static final String KEY = "MERIDIAN_LOCK_KEY";
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The lock's name.")

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
             "  meridian semaphore render --output json",
             "  meridian semaphore render --set 8"
         })
-final class SemaphoreCommand extends ClusterCommand implements Callable<Integer> {
+public final class SemaphoreCommand extends ClusterCommand implements Callable<Integer> {
     private static final String KEY = "MERIDIAN_PERMIT_KEY";
 
     /** The lease's only attempt, so that a retry gets the permits once. */

@@ -38,13 +38,8 @@ public final class LocksPage {
     }
 
     public AdminResponse list(AdminRequest question, Caller caller) {
-        try {
-            if (!turn.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new HttpException(TOO_MANY, "Another scan of the locks is running: try again in a moment.");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
+        if (!HttpException.unlessStopping(() -> turn.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS))) {
+            throw new HttpException(TOO_MANY, "Another scan of the locks is running: try again in a moment.");
         }
         try {
             return page(question, caller);
