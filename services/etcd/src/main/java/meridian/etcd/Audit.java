@@ -14,7 +14,7 @@ import meridian.protocol.ChangeReferenceRequest;
  * Audit policy: always records logins, denials, and changes of users, members and the node; changes of keys and leases
  * if configured; never plain reads.
  */
-final class Audit {
+record Audit(AuditTrail trail) {
     private static final String PACKAGE = "etcdserverpb.";
 
     private static final Set<String> ALWAYS = Set.of(
@@ -70,12 +70,6 @@ final class Audit {
             "meridian.v1.Coordination/AwaitBarrier",
             "meridian.v1.Coordination/ChangeNumber",
             "meridian.v1.Coordination/ChangeReference");
-
-    private final AuditTrail trail;
-
-    Audit(AuditTrail trail) {
-        this.trail = trail;
-    }
 
     boolean wants(String method, Optional<Message> request, Status status) {
         String action = action(method);

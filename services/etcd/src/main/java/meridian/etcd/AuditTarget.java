@@ -30,17 +30,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import meridian.protocol.AcquireRequest;
-import meridian.protocol.AwaitBarrierRequest;
-import meridian.protocol.AwaitLatchRequest;
-import meridian.protocol.ChangeNumberRequest;
-import meridian.protocol.ChangeReferenceRequest;
-import meridian.protocol.CountDownLatchRequest;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.CreateTokenRequest;
 import meridian.protocol.DeleteSpaceRequest;
-import meridian.protocol.DrainPermitsRequest;
-import meridian.protocol.GetLatchRequest;
-import meridian.protocol.GetPermitsRequest;
 import meridian.protocol.GrantPermissionRequest;
 import meridian.protocol.ListPermissionsRequest;
 import meridian.protocol.ListTokensRequest;
@@ -49,8 +41,6 @@ import meridian.protocol.Resource;
 import meridian.protocol.RevokePermissionRequest;
 import meridian.protocol.RevokeTokenRequest;
 import meridian.protocol.SetHomeRequest;
-import meridian.protocol.SetLatchRequest;
-import meridian.protocol.SetPermitsRequest;
 import meridian.protocol.SetReadLeasesRequest;
 import meridian.protocol.SplitShardRequest;
 
@@ -107,6 +97,7 @@ final class AuditTarget {
                         + resource(grant.getPermission().getResource());
             case RevokePermissionRequest revoke -> "role " + revoke.getRole() + ", " + resource(revoke.getResource());
             case ListPermissionsRequest list -> "role " + list.getRole();
+            case ReleaseRequest release -> text(release.getHold().getKey());
             default -> ofCoordination(request);
         };
     }
@@ -115,22 +106,13 @@ final class AuditTarget {
         return resource.getKind() + " " + text(resource.getName()) + (resource.getPrefix() ? "*" : "");
     }
 
+    /** The other requests of the Coordination service all have a name. */
     private static String ofCoordination(Message request) {
-        return switch (request) {
-            case AcquireRequest acquire -> text(acquire.getName());
-            case ReleaseRequest release -> text(release.getHold().getKey());
-            case SetPermitsRequest set -> text(set.getName());
-            case GetPermitsRequest get -> text(get.getName());
-            case DrainPermitsRequest drain -> text(drain.getName());
-            case SetLatchRequest set -> text(set.getName());
-            case CountDownLatchRequest countDown -> text(countDown.getName());
-            case GetLatchRequest get -> text(get.getName());
-            case AwaitLatchRequest await -> text(await.getName());
-            case AwaitBarrierRequest await -> text(await.getName());
-            case ChangeNumberRequest change -> text(change.getName());
-            case ChangeReferenceRequest change -> text(change.getName());
-            default -> "";
-        };
+        var type = request.getDescriptorForType();
+        var field = type.findFieldByName("name");
+        boolean isNamed = field != null
+                && type.getFile().equals(AcquireRequest.getDescriptor().getFile());
+        return isNamed && request.getField(field) instanceof ByteString name ? text(name) : "";
     }
 
     private static String permission(Permission permission) {

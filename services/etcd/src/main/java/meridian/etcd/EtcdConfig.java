@@ -23,7 +23,10 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                 "Where etcd clients connect. Beyond loopback it requires `client.tls`, and of clients a certificate"
                         + " or a login.");
         Optional<TlsFiles> tls = fields.optionalGroup(
-                "tls", EtcdConfig::readTls, "TLS for this port, and for `metrics.listen` beyond loopback.");
+                "tls",
+                TlsFiles.withAuthorities(
+                        "PEM file with the CAs that sign client certificates. Without it clients need no certificate. Remote clients are then served only while access control is on, and `metrics.listen` serves only clients that can read the node's key."),
+                "TLS for this port, and for `metrics.listen` beyond loopback.");
         return new EtcdConfig(
                 new PortConfig(listen, tls),
                 fields.value(
@@ -34,15 +37,6 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                 EtcdLimits.read(fields),
                 EtcdTimes.read(fields),
                 HttpLimits.read(fields));
-    }
-
-    private static TlsFiles readTls(Fields fields) {
-        return TlsFiles.read(
-                fields,
-                fields.optional(
-                        "authorities",
-                        Kinds.FILE,
-                        "PEM file with the CAs that sign client certificates. Without it clients need no certificate. Remote clients are then served only while access control is on, and `metrics.listen` serves only clients that can read the node's key."));
     }
 
     /** Whether other machines can connect without a certificate, and so have to log in. */

@@ -25,25 +25,12 @@ import org.slf4j.LoggerFactory;
  * different texts: only {@link #TIMED_OUT} means unknown.
  */
 public final class EtcdErrors {
-    public static final Status EMPTY_KEY = Status.INVALID_ARGUMENT.withDescription("etcdserver: key is not provided");
-    public static final Status KEY_NOT_FOUND = Status.INVALID_ARGUMENT.withDescription("etcdserver: key not found");
-    public static final Status VALUE_PROVIDED =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: value is provided");
-    public static final Status LEASE_PROVIDED =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: lease is provided");
-    static final Status TOO_MANY_OPERATIONS =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: too many operations in txn request");
-    static final Status DUPLICATE_KEY =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: duplicate key given in txn request");
-    public static final Status INVALID_SORT =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: invalid sort option");
-    static final Status COMPACTED =
-            Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision has been compacted");
-    static final Status FUTURE_REVISION =
-            Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision is a future revision");
-    static final Status NO_SPACE =
-            Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
-    static final Status TOO_LARGE = Status.INVALID_ARGUMENT.withDescription("etcdserver: request is too large");
+    public static final Status EMPTY_KEY = invalid("etcdserver: key is not provided");
+    public static final Status KEY_NOT_FOUND = invalid("etcdserver: key not found");
+    public static final Status VALUE_PROVIDED = invalid("etcdserver: value is provided");
+    public static final Status LEASE_PROVIDED = invalid("etcdserver: lease is provided");
+    public static final Status INVALID_SORT = invalid("etcdserver: invalid sort option");
+    static final Status TOO_LARGE = invalid("etcdserver: request is too large");
     public static final Status TOO_MANY_REQUESTS =
             Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
@@ -51,46 +38,18 @@ public final class EtcdErrors {
     public static final Status TOO_SLOW = Status.RESOURCE_EXHAUSTED.withDescription(
             "the request was not complete in time, or too many others were not");
 
-    static final Status LEASE_NOT_FOUND = Status.NOT_FOUND.withDescription("etcdserver: requested lease not found");
-    static final Status LEASE_EXISTS = Status.FAILED_PRECONDITION.withDescription("etcdserver: lease already exists");
-    static final Status LEASE_TOO_LONG = Status.OUT_OF_RANGE.withDescription("etcdserver: too large lease TTL");
-
-    public static final Status PEER_URL_EXISTS =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: Peer URLs already exists");
-    public static final Status BAD_MEMBER_URLS =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: given member URLs are invalid");
+    public static final Status PEER_URL_EXISTS = precondition("etcdserver: Peer URLs already exists");
+    public static final Status BAD_MEMBER_URLS = invalid("etcdserver: given member URLs are invalid");
     public static final Status MEMBER_NOT_FOUND = Status.NOT_FOUND.withDescription("etcdserver: member not found");
-    public static final Status NOT_A_LEARNER =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: can only promote a learner member");
-    public static final Status LEARNER_NOT_READY = Status.FAILED_PRECONDITION.withDescription(
-            "etcdserver: can only promote a learner member which is in sync with leader");
-    public static final Status BAD_TRANSFEREE =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: bad leader transferee");
+    public static final Status NOT_A_LEARNER = precondition("etcdserver: can only promote a learner member");
+    public static final Status LEARNER_NOT_READY =
+            precondition("etcdserver: can only promote a learner member which is in sync with leader");
+    public static final Status BAD_TRANSFEREE = precondition("etcdserver: bad leader transferee");
 
-    static final Status USER_NAME_EMPTY = Status.INVALID_ARGUMENT.withDescription("etcdserver: user name is empty");
-    static final Status USER_EXISTS =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: user name already exists");
-    static final Status USER_NOT_FOUND = Status.FAILED_PRECONDITION.withDescription("etcdserver: user name not found");
-    static final Status ROLE_NAME_EMPTY = Status.INVALID_ARGUMENT.withDescription("etcdserver: role name is empty");
-    static final Status ROLE_EXISTS =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: role name already exists");
-    static final Status ROLE_NOT_FOUND = Status.FAILED_PRECONDITION.withDescription("etcdserver: role name not found");
-    static final Status ROOT_USER_MISSING =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: root user does not exist");
-    static final Status ROOT_ROLE_MISSING =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: root user does not have root role");
-    static final Status ROLE_NOT_GRANTED =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: role is not granted to the user");
-    static final Status PERMISSION_NOT_GRANTED =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: permission is not granted to the role");
-    public static final Status PERMISSION_NOT_GIVEN =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: permission not given");
-    static final Status AUTH_NOT_ENABLED =
-            Status.FAILED_PRECONDITION.withDescription("etcdserver: authentication is not enabled");
-    public static final Status INVALID_AUTH_MANAGEMENT =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: invalid auth management");
-    static final Status LOGIN_FAILED =
-            Status.INVALID_ARGUMENT.withDescription("etcdserver: authentication failed, invalid user ID or password");
+    static final Status USER_NAME_EMPTY = invalid("etcdserver: user name is empty");
+    public static final Status PERMISSION_NOT_GIVEN = invalid("etcdserver: permission not given");
+    public static final Status INVALID_AUTH_MANAGEMENT = invalid("etcdserver: invalid auth management");
+    static final Status LOGIN_FAILED = invalid("etcdserver: authentication failed, invalid user ID or password");
     static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
     static final Status PERMISSION_DENIED = Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
 
@@ -105,25 +64,14 @@ public final class EtcdErrors {
     /** Meridian's own, like API tokens. */
     static final Status TOKEN_NOT_FOUND = Status.NOT_FOUND.withDescription("meridian: there is no such token");
 
-    static final Status TOO_MANY_TOKENS = Status.RESOURCE_EXHAUSTED.withDescription(
-            "meridian: the user has 100 tokens, which is the limit: revoke an unused one");
-
-    static final Status TOKEN_TITLE_TOO_LONG =
-            Status.INVALID_ARGUMENT.withDescription("meridian: a token's name may have 128 characters");
-
     public static final Status NO_LEADER = Status.UNAVAILABLE.withDescription("etcdserver: no leader");
-    public static final Status NOT_LEADER = Status.FAILED_PRECONDITION.withDescription("etcdserver: not leader");
+    public static final Status NOT_LEADER = precondition("etcdserver: not leader");
     static final Status LEADER_CHANGED = Status.UNAVAILABLE.withDescription("etcdserver: leader changed");
     public static final Status STOPPED = Status.UNAVAILABLE.withDescription("etcdserver: server stopped");
     public static final Status TIMED_OUT = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
-    static final Status CORRUPT = Status.DATA_LOSS.withDescription("etcdserver: corrupt cluster");
 
     /** Meridian's own: etcd raises any alarm number. */
-    public static final Status UNKNOWN_ALARM =
-            Status.INVALID_ARGUMENT.withDescription("meridian: unknown alarm: use NOSPACE (1) or CORRUPT (2)");
-
-    static final Status FEATURE_LEVEL_TOO_LOW = Status.FAILED_PRECONDITION.withDescription(
-            "meridian: not all members support this yet: upgrade all of them, then run meridian upgrade finish");
+    public static final Status UNKNOWN_ALARM = invalid("meridian: unknown alarm: use NOSPACE (1) or CORRUPT (2)");
 
     private static final Set<String> REFUSALS = Set.of(
             text(USER_NAME_EMPTY),
@@ -137,28 +85,42 @@ public final class EtcdErrors {
 
     private EtcdErrors() {}
 
+    private static Status invalid(String text) {
+        return Status.INVALID_ARGUMENT.withDescription(text);
+    }
+
+    private static Status precondition(String text) {
+        return Status.FAILED_PRECONDITION.withDescription(text);
+    }
+
     public static Status of(StoreError error) {
         return switch (error) {
-            case StoreError.Compacted _ -> COMPACTED;
+            case StoreError.Compacted _ ->
+                Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision has been compacted");
             case StoreError.TooManyEvents(long revision, var _) ->
                 Status.OUT_OF_RANGE.withDescription(
                         "meridian: revision " + revision
                                 + " changed too many of the watched keys to send: read them again, and watch from a later revision");
-            case StoreError.FutureRevision _ -> FUTURE_REVISION;
-            case StoreError.LeaseNotFound _ -> LEASE_NOT_FOUND;
-            case StoreError.LeaseExists _ -> LEASE_EXISTS;
-            case StoreError.LeaseTooLong _ -> LEASE_TOO_LONG;
+            case StoreError.FutureRevision _ ->
+                Status.OUT_OF_RANGE.withDescription("etcdserver: mvcc: required revision is a future revision");
+            case StoreError.LeaseNotFound _ ->
+                Status.NOT_FOUND.withDescription("etcdserver: requested lease not found");
+            case StoreError.LeaseExists _ -> precondition("etcdserver: lease already exists");
+            case StoreError.LeaseTooLong _ -> Status.OUT_OF_RANGE.withDescription("etcdserver: too large lease TTL");
             case StoreError.KeyNotFound _ -> KEY_NOT_FOUND;
-            case StoreError.DuplicateKey _ -> DUPLICATE_KEY;
+            case StoreError.DuplicateKey _ -> invalid("etcdserver: duplicate key given in txn request");
             case StoreError.EmptyKey _ -> EMPTY_KEY;
-            case StoreError.TooManyOperations _ -> TOO_MANY_OPERATIONS;
+            case StoreError.TooManyOperations _ -> invalid("etcdserver: too many operations in txn request");
             case StoreError.TooLarge _ -> TOO_LARGE;
-            case StoreError.NoSpace _ -> NO_SPACE;
+            case StoreError.NoSpace _ ->
+                Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
             case StoreError.TooManyRequests _ -> TOO_MANY_REQUESTS;
-            case StoreError.Corrupt _ -> CORRUPT;
+            case StoreError.Corrupt _ -> Status.DATA_LOSS.withDescription("etcdserver: corrupt cluster");
             case StoreError.Transient _ -> LEADER_CHANGED;
             case StoreError.AccessRefused(AccessProblem problem) -> of(problem);
-            case StoreError.FeatureLevelTooLow _ -> FEATURE_LEVEL_TOO_LOW;
+            case StoreError.FeatureLevelTooLow _ ->
+                precondition(
+                        "meridian: not all members support this yet: upgrade all of them, then run meridian upgrade finish");
         };
     }
 
@@ -171,21 +133,23 @@ public final class EtcdErrors {
             case LOGIN_FAILED -> LOGIN_FAILED;
             case LOCKED_OUT -> LOCKED_OUT;
             case OWNER_REQUIRED -> OWNER_REQUIRED;
-            case NOT_ENABLED -> AUTH_NOT_ENABLED;
-            case ROOT_USER_MISSING -> ROOT_USER_MISSING;
-            case ROOT_ROLE_MISSING -> ROOT_ROLE_MISSING;
-            case USER_EXISTS -> USER_EXISTS;
-            case USER_NOT_FOUND -> USER_NOT_FOUND;
-            case ROLE_EXISTS -> ROLE_EXISTS;
-            case ROLE_NAME_EMPTY -> ROLE_NAME_EMPTY;
-            case ROLE_NOT_FOUND -> ROLE_NOT_FOUND;
-            case ROLE_NOT_GRANTED -> ROLE_NOT_GRANTED;
+            case NOT_ENABLED -> precondition("etcdserver: authentication is not enabled");
+            case ROOT_USER_MISSING -> precondition("etcdserver: root user does not exist");
+            case ROOT_ROLE_MISSING -> precondition("etcdserver: root user does not have root role");
+            case USER_EXISTS -> precondition("etcdserver: user name already exists");
+            case USER_NOT_FOUND -> precondition("etcdserver: user name not found");
+            case ROLE_EXISTS -> precondition("etcdserver: role name already exists");
+            case ROLE_NAME_EMPTY -> invalid("etcdserver: role name is empty");
+            case ROLE_NOT_FOUND -> precondition("etcdserver: role name not found");
+            case ROLE_NOT_GRANTED -> precondition("etcdserver: role is not granted to the user");
             case PERMISSION_NOT_GIVEN -> PERMISSION_NOT_GIVEN;
-            case PERMISSION_NOT_GRANTED -> PERMISSION_NOT_GRANTED;
+            case PERMISSION_NOT_GRANTED -> precondition("etcdserver: permission is not granted to the role");
             case INVALID_MANAGEMENT -> INVALID_AUTH_MANAGEMENT;
             case TOKEN_NOT_FOUND -> TOKEN_NOT_FOUND;
-            case TOO_MANY_TOKENS -> TOO_MANY_TOKENS;
-            case TOKEN_TITLE_TOO_LONG -> TOKEN_TITLE_TOO_LONG;
+            case TOO_MANY_TOKENS ->
+                Status.RESOURCE_EXHAUSTED.withDescription(
+                        "meridian: the user has 100 tokens, which is the limit: revoke an unused one");
+            case TOKEN_TITLE_TOO_LONG -> invalid("meridian: a token's name may have 128 characters");
         };
     }
 
@@ -203,7 +167,7 @@ public final class EtcdErrors {
             case TOO_LARGE -> TOO_LARGE;
             case STOPPED -> STOPPED;
             // etcd has no message for most of these, so we use our own.
-            case INVALID -> Status.FAILED_PRECONDITION.withDescription("meridian: " + message);
+            case INVALID -> precondition("meridian: " + message);
         };
     }
 

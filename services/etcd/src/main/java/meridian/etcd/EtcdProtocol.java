@@ -26,11 +26,6 @@ final class EtcdProtocol implements ClientProtocol {
     }
 
     @Override
-    public String url(Address address, boolean tls) {
-        return (tls ? "https://" : "http://") + address;
-    }
-
-    @Override
     public Map<String, String> variables(Target target) {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put(

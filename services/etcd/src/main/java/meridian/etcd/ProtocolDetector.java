@@ -12,7 +12,6 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http2.Http2CodecUtil;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateHandler;
@@ -27,8 +26,6 @@ import meridian.base.Machine;
 import meridian.etcd.http.HttpConnection;
 import meridian.etcd.http.JsonGateway;
 import meridian.server.ConnectionLimit;
-import meridian.server.ReloadedFiles;
-import meridian.server.Sockets;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,32 +45,23 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     /** This is more requests than one read can contain; reading pauses until they are served. */
     private static final int PIPELINED_MAX = 8_192;
 
-    private final Sockets sockets;
-    private final Optional<ReloadedFiles<SslContext>> tls;
+    private final SharedPort port;
     private final GrpcHttp2ConnectionHandler grpc;
     private final JsonGateway gateway;
-    private final ConnectionLimit connections;
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     private Optional<Future<?>> deadline = Optional.empty();
     private ConnectionLimit.@Nullable Connection connection;
 
-    ProtocolDetector(
-            Sockets sockets,
-            Optional<ReloadedFiles<SslContext>> tls,
-            GrpcHttp2ConnectionHandler grpc,
-            JsonGateway gateway,
-            ConnectionLimit connections) {
-        this.sockets = sockets;
-        this.tls = tls;
+    ProtocolDetector(SharedPort port, GrpcHttp2ConnectionHandler grpc) {
+        this.port = port;
         this.grpc = grpc;
-        this.gateway = gateway;
-        this.connections = connections;
+        this.gateway = port.gateway();
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        sockets.keep(context.channel());
-        connection = connections.admit(context.channel());
+        port.sockets().keep(context.channel());
+        connection = port.connections().admit(context.channel());
         if (connection == null) {
             context.close();
             return;
@@ -81,8 +69,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (context.channel().config().getRecvByteBufAllocator() instanceof MaxMessagesRecvByteBufAllocator reads) {
             reads.maxMessagesPerRead(READS_PER_TURN);
         }
-        tls.ifPresent(files -> context.pipeline()
-                .addBefore(context.name(), null, files.current().newHandler(context.alloc())));
+        port.tls()
+                .ifPresent(files -> context.pipeline()
+                        .addBefore(context.name(), null, files.current().newHandler(context.alloc())));
         deadline = Optional.of(context.executor()
                 .schedule(() -> context.close(), gateway.limits().idleMax().toNanos(), TimeUnit.NANOSECONDS));
     }

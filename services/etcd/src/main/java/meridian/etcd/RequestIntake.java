@@ -18,7 +18,7 @@ import meridian.server.ConnectionLimit;
 import org.jspecify.annotations.Nullable;
 
 /** Accounts for the memory of gRPC calls whose messages are not complete yet. */
-final class RequestIntake implements ServerInterceptor {
+record RequestIntake(UnfinishedRequests unfinished, LargeRequests large) implements ServerInterceptor {
     /** A connection's event loop. */
     static final Attributes.Key<EventLoop> LOOP = Attributes.Key.create("event-loop");
 
@@ -30,15 +30,6 @@ final class RequestIntake implements ServerInterceptor {
 
     /** Threshold for a message on an established stream. Smaller ones are too frequent to count. */
     private static final int LARGE_BYTES = 16 << 10;
-
-    private final UnfinishedRequests unfinished;
-
-    private final LargeRequests large;
-
-    RequestIntake(UnfinishedRequests unfinished, LargeRequests large) {
-        this.large = large;
-        this.unfinished = unfinished;
-    }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(

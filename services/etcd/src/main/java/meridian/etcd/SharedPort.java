@@ -16,17 +16,12 @@ import meridian.server.Sockets;
  * Initializes each connection of the client port: TLS if configured, then gRPC or HTTP/1.1, whichever the client
  * speaks.
  */
-final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
-    private final Sockets sockets;
-    private final Optional<ReloadedFiles<SslContext>> tls;
-    private final JsonGateway gateway;
-    private final ConnectionLimit connections;
+record SharedPort(
+        Sockets sockets, Optional<ReloadedFiles<SslContext>> tls, JsonGateway gateway, ConnectionLimit connections)
+        implements InternalProtocolNegotiator.ProtocolNegotiator {
 
     SharedPort(Sockets sockets, Optional<ReloadedFiles<SslContext>> tls, JsonGateway gateway, EtcdLimits limits) {
-        this.sockets = sockets;
-        this.tls = tls;
-        this.gateway = gateway;
-        this.connections = new ConnectionLimit(new Limit("client.connections-max", limits.connections()));
+        this(sockets, tls, gateway, new ConnectionLimit(new Limit("client.connections-max", limits.connections())));
     }
 
     @Override
@@ -36,7 +31,7 @@ final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator 
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-        return new ProtocolDetector(sockets, tls, grpc, gateway, connections);
+        return new ProtocolDetector(this, grpc);
     }
 
     @Override

@@ -16,16 +16,10 @@ import meridian.server.Tasks;
 import meridian.server.trace.Tracer;
 
 /** Routes a request to its handler. */
-final class HttpRouter {
+record HttpRouter(JsonGateway gateway) {
     private static final String METADATA_PREFIX = "grpc-metadata-";
     private static final Set<String> AS_THEY_ARE =
             Set.of(Tracer.TRACEPARENT, "meridian-space", "meridian-max-age", "authorization");
-
-    private final JsonGateway gateway;
-
-    HttpRouter(JsonGateway gateway) {
-        this.gateway = gateway;
-    }
 
     /** @param drained runs when queued parts of the request were consumed */
     HttpTask route(HttpRequest request, JsonCall.Origin origin, Runnable drained) {
@@ -91,18 +85,16 @@ final class HttpRouter {
                 || character == '.';
     }
 
-    private static HttpTask onlyGet(HttpRequest request, HttpReply reply, Runnable response) {
-        return request.method().equals(HttpMethod.GET)
-                ? new PageTask(reply, _ -> response.run())
-                : notAllowed(reply, HttpMethod.GET);
+    private static HttpTask onlyGet(HttpRequest request, HttpReply reply, HttpTask response) {
+        return request.method().equals(HttpMethod.GET) ? response : notAllowed(reply, HttpMethod.GET);
     }
 
     private static HttpTask notAllowed(HttpReply reply, HttpMethod allowed) {
-        return new PageTask(reply, response -> response.refuseMethod(allowed));
+        return () -> reply.refuseMethod(allowed);
     }
 
     private static HttpTask page(HttpReply reply, HttpResponseStatus status, String text) {
-        return new PageTask(reply, response -> response.whole(status, HttpReply.PLAIN, text + "\n"));
+        return () -> reply.whole(status, HttpReply.PLAIN, text + "\n");
     }
 
     private static void version(HttpReply reply) {

@@ -4,18 +4,22 @@ import io.netty.buffer.ByteBuf;
 
 /** Receives one request and responds to it. Used on the connection's event loop only. */
 interface HttpTask {
-    /** A chunk of the body. */
-    void take(ByteBuf part);
+    /** Receives a chunk of the body. A simple page ignores it. */
+    default void take(ByteBuf part) {}
 
     /** The end of the body. */
     void end();
 
     /** The client will not receive the response. */
-    void cancel();
+    default void cancel() {}
 
     /** Unconsumed parts of the request. */
-    int waiting();
+    default int waiting() {
+        return 0;
+    }
 
     /** Whether it is being served, not only received. */
-    boolean isServed();
+    default boolean isServed() {
+        return false;
+    }
 }

@@ -31,18 +31,15 @@ import meridian.protocol.RevokeTokenRequest;
 import meridian.protocol.RevokeTokenResponse;
 import meridian.protocol.Token;
 
-/** Meridian's access extensions: API tokens, and permissions on resources other than keys. */
-public final class AccessService {
+/**
+ * Meridian's access extensions: API tokens, and permissions on resources other than keys.
+ *
+ * @param kinds empty if every kind is accepted
+ */
+public record AccessService(Optional<ResourceKinds> kinds) {
     private static final long SECONDS_MAX = Duration.ofDays(36_525).toSeconds();
     private static final Status BAD_TIME = Status.INVALID_ARGUMENT.withDescription(
             "meridian: a token's lifetime must be 0, for no expiry, or up to " + SECONDS_MAX + " seconds");
-
-    private final Optional<ResourceKinds> kinds;
-
-    /** @param kinds empty if every kind is accepted */
-    public AccessService(Optional<ResourceKinds> kinds) {
-        this.kinds = kinds;
-    }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(AccessGrpc.SERVICE_NAME, interceptor)
@@ -80,13 +77,8 @@ public final class AccessService {
     }
 
     private CompletableFuture<RevokeTokenResponse> revoke(CallContext context, RevokeTokenRequest request) {
-        return context.store()
-                .accounts()
-                .change(new AccessChange.RevokeToken(request.getId()))
-                .thenApply(outcome -> {
-                    EtcdErrors.done(outcome);
-                    return RevokeTokenResponse.getDefaultInstance();
-                });
+        return change(context, new AccessChange.RevokeToken(request.getId()))
+                .thenApply(_ -> RevokeTokenResponse.getDefaultInstance());
     }
 
     private CompletableFuture<GrantPermissionResponse> grant(CallContext context, GrantPermissionRequest request) {
@@ -103,13 +95,12 @@ public final class AccessService {
                     case ADMIN -> Permission.Action.ADMIN;
                     case UNRECOGNIZED -> throw EtcdErrors.because(EtcdErrors.PERMISSION_NOT_GIVEN);
                 };
-        return context.store()
-                .accounts()
-                .change(new AccessChange.GrantPermission(request.getRole(), permission(action, resource)))
-                .thenApply(outcome -> {
-                    EtcdErrors.done(outcome);
-                    return GrantPermissionResponse.getDefaultInstance();
-                });
+        return change(context, new AccessChange.GrantPermission(request.getRole(), permission(action, resource)))
+                .thenApply(_ -> GrantPermissionResponse.getDefaultInstance());
+    }
+
+    private static CompletableFuture<?> change(CallContext context, AccessChange change) {
+        return context.store().accounts().change(change).thenApply(EtcdErrors::done);
     }
 
     private static Permission permission(Permission.Action action, Resource resource) {
@@ -122,13 +113,10 @@ public final class AccessService {
     private CompletableFuture<RevokePermissionResponse> revokePermission(
             CallContext context, RevokePermissionRequest request) {
         Permission names = permission(Permission.Action.READ, request.getResource());
-        return context.store()
-                .accounts()
-                .change(new AccessChange.RevokePermission(request.getRole(), names.kind(), names.name(), names.end()))
-                .thenApply(outcome -> {
-                    EtcdErrors.done(outcome);
-                    return RevokePermissionResponse.getDefaultInstance();
-                });
+        return change(
+                        context,
+                        new AccessChange.RevokePermission(request.getRole(), names.kind(), names.name(), names.end()))
+                .thenApply(_ -> RevokePermissionResponse.getDefaultInstance());
     }
 
     private CompletableFuture<ListPermissionsResponse> permissions(

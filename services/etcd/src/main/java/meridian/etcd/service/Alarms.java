@@ -2,7 +2,6 @@ package meridian.etcd.service;
 
 import io.etcd.jetcd.api.AlarmMember;
 import io.etcd.jetcd.api.AlarmRequest;
-import java.util.ArrayList;
 import java.util.List;
 import meridian.base.NodeId;
 import meridian.etcd.EtcdErrors;
@@ -49,13 +48,10 @@ final class Alarms {
     }
 
     private static List<AlarmMember> ofKind(int wanted, Replicator.Status group, List<Alarm> raised) {
-        List<AlarmMember> translated = new ArrayList<>();
-        for (Alarm alarm : raised) {
-            if (wanted == ANY || wanted == number(alarm.kind())) {
-                translated.add(translate(group, alarm));
-            }
-        }
-        return translated;
+        return raised.stream()
+                .filter(alarm -> wanted == ANY || wanted == number(alarm.kind()))
+                .map(alarm -> translate(group, alarm))
+                .toList();
     }
 
     private static AlarmMember translate(Replicator.Status group, Alarm alarm) {

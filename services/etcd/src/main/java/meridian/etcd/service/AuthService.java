@@ -28,13 +28,7 @@ import meridian.store.Accounts;
 import meridian.store.Reply;
 
 /** Users, roles and logins. */
-public final class AuthService {
-    private final Identity identity;
-
-    public AuthService(Identity identity) {
-        this.identity = identity;
-    }
-
+public record AuthService(Identity identity) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         ServiceBuilder service = new ServiceBuilder(AuthGrpc.SERVICE_NAME, interceptor);
         addChanges(service);
@@ -98,69 +92,64 @@ public final class AuthService {
     }
 
     private CompletableFuture<Empty> status(CallContext context, Empty request) {
-        return context.store().accounts().status().thenApply(reply -> {
-            var done = EtcdErrors.done(reply);
-            return LaterFields.authStatus(
-                    identity.header(done.header()),
-                    done.value().enabled(),
-                    done.value().revision());
-        });
+        return context.store()
+                .accounts()
+                .status()
+                .thenApply(identity.responding(
+                        (header, result) -> LaterFields.authStatus(header, result.enabled(), result.revision())));
     }
 
     private CompletableFuture<AuthenticateResponse> authenticate(CallContext context, AuthenticateRequest request) {
         return context.store()
                 .accounts()
                 .login(request.getName(), request.getPassword(), context.from())
-                .thenApply(reply -> {
-                    Reply.Done<String> done = EtcdErrors.done(reply);
-                    return AuthenticateResponse.newBuilder()
-                            .setHeader(identity.header(done.header()))
-                            .setToken(done.value())
-                            .build();
-                });
+                .thenApply(identity.responding((header, result) -> AuthenticateResponse.newBuilder()
+                        .setHeader(header)
+                        .setToken(result)
+                        .build()));
     }
 
     private CompletableFuture<AuthUserGetResponse> getUser(CallContext context, AuthUserGetRequest request) {
-        return context.store().accounts().rolesOf(request.getName()).thenApply(reply -> {
-            var done = EtcdErrors.done(reply);
-            return AuthUserGetResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .addAllRoles(done.value())
-                    .build();
-        });
+        return context.store()
+                .accounts()
+                .rolesOf(request.getName())
+                .thenApply(identity.responding((header, result) -> AuthUserGetResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllRoles(result)
+                        .build()));
     }
 
     private CompletableFuture<AuthUserListResponse> listUsers(CallContext context, AuthUserListRequest request) {
-        return context.store().accounts().users().thenApply(reply -> {
-            var done = EtcdErrors.done(reply);
-            return AuthUserListResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .addAllUsers(done.value())
-                    .build();
-        });
+        return context.store()
+                .accounts()
+                .users()
+                .thenApply(identity.responding((header, result) -> AuthUserListResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllUsers(result)
+                        .build()));
     }
 
     private CompletableFuture<AuthRoleGetResponse> getRole(CallContext context, AuthRoleGetRequest request) {
-        return context.store().accounts().permissionsOf(request.getRole()).thenApply(reply -> {
-            var done = EtcdErrors.done(reply);
-            return AuthRoleGetResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .addAllPerm(done.value().stream()
-                            .filter(EtcdPermission::isKnown)
-                            .map(EtcdPermission::of)
-                            .toList())
-                    .build();
-        });
+        return context.store()
+                .accounts()
+                .permissionsOf(request.getRole())
+                .thenApply(identity.responding((header, result) -> AuthRoleGetResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllPerm(result.stream()
+                                .filter(EtcdPermission::isKnown)
+                                .map(EtcdPermission::of)
+                                .toList())
+                        .build()));
     }
 
     private CompletableFuture<AuthRoleListResponse> listRoles(CallContext context, AuthRoleListRequest request) {
-        return context.store().accounts().roles().thenApply(reply -> {
-            var done = EtcdErrors.done(reply);
-            return AuthRoleListResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .addAllRoles(done.value())
-                    .build();
-        });
+        return context.store()
+                .accounts()
+                .roles()
+                .thenApply(identity.responding((header, result) -> AuthRoleListResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllRoles(result)
+                        .build()));
     }
 
     /** Adds a method whose response has nothing but a header. */

@@ -26,19 +26,14 @@ import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** etcd's Cluster service: membership. */
-public final class ClusterService {
+/**
+ * etcd's Cluster service: membership.
+ *
+ * @param portShift the offset of this port from the default space's port
+ */
+public record ClusterService(Identity identity, int portShift) {
     private static final Status NO_UPDATE = Status.UNIMPLEMENTED.withDescription(
             "meridian: a member's addresses cannot be changed: remove the member and add it with the new ones");
-
-    private final Identity identity;
-    private final int portShift;
-
-    /** @param portShift the offset of this port from the default space's port */
-    public ClusterService(Identity identity, int portShift) {
-        this.portShift = portShift;
-        this.identity = identity;
-    }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(ClusterGrpc.SERVICE_NAME, interceptor)

@@ -20,19 +20,16 @@ import meridian.etcd.EtcdErrors;
 import meridian.etcd.EtcdException;
 import meridian.store.Reply;
 
-/** Shared translation between etcd's messages and the lock and election recipes. */
-final class Contenders {
+/**
+ * Shared translation between etcd's messages and the lock and election recipes.
+ *
+ * @param sessionEnded the error for a client whose lease expired while it waited
+ */
+record Contenders(Status sessionEnded) {
     /** The TTL that etcd grants if no lease is given. It is not renewed unless the client finds out its ID. */
     private static final Duration LEASE_DEFAULT = Duration.ofSeconds(60);
 
     private static final Bytes SEPARATOR = Bytes.utf8("/");
-
-    private final Status sessionEnded;
-
-    /** @param sessionEnded the error for a client whose lease expired while it waited */
-    Contenders(Status sessionEnded) {
-        this.sessionEnded = sessionEnded;
-    }
 
     /** The keys under a name, one for each holder or waiter. */
     static KeyRange keys(ByteString name) {

@@ -1,5 +1,6 @@
 package meridian.etcd.service;
 
+import static meridian.etcd.service.Contenders.keys;
 import static meridian.etcd.service.CoordinationRequests.hold;
 import static meridian.etcd.service.CoordinationRequests.name;
 import static meridian.etcd.service.CoordinationRequests.positive;
@@ -8,7 +9,6 @@ import static meridian.etcd.service.CoordinationRequests.timeout;
 import static meridian.etcd.service.CoordinationRequests.value;
 
 import com.google.protobuf.ByteString;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.time.Duration;
@@ -33,7 +33,6 @@ import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.ServiceBuilder;
-import meridian.etcd.Unary;
 import meridian.protocol.AcquireRequest;
 import meridian.protocol.AcquireResponse;
 import meridian.protocol.AwaitBarrierRequest;
@@ -61,60 +60,31 @@ import meridian.store.Reply;
 
 /**
  * Coordination beyond etcd's services. The recipes write with the node's own permissions, so the caller's are checked
- * first.
+ * first. Permission on a lock's keys also covers a semaphore, a latch or a barrier of that name.
  */
-public final class CoordinationService {
+public record CoordinationService(Coordination coordination, OpenStreams streams) {
     private static final Status SESSION_ENDED = Status.NOT_FOUND.withDescription(
             "meridian: the session ended while it waited: grant a new lease, and retry");
 
-    private final Coordination coordination;
-    private final OpenStreams streams;
-
-    public CoordinationService(Coordination coordination, OpenStreams streams) {
-        this.coordination = coordination;
-        this.streams = streams;
-    }
-
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
-        Definition definition = new Definition(interceptor);
-        definition.waits(CoordinationGrpc.getAcquireMethod(), this::acquire);
-        definition.responses(CoordinationGrpc.getReleaseMethod(), this::release);
-        definition.responses(CoordinationGrpc.getSetPermitsMethod(), this::setPermits);
-        definition.responses(CoordinationGrpc.getGetPermitsMethod(), this::getPermits);
-        definition.responses(CoordinationGrpc.getDrainPermitsMethod(), this::drainPermits);
-        definition.responses(CoordinationGrpc.getSetLatchMethod(), this::setLatch);
-        definition.responses(CoordinationGrpc.getCountDownLatchMethod(), this::countDownLatch);
-        definition.responses(CoordinationGrpc.getGetLatchMethod(), this::getLatch);
-        definition.waits(CoordinationGrpc.getAwaitLatchMethod(), this::awaitLatch);
-        definition.waits(CoordinationGrpc.getAwaitBarrierMethod(), this::awaitBarrier);
-        definition.responses(CoordinationGrpc.getChangeNumberMethod(), this::changeNumber);
-        definition.responses(CoordinationGrpc.getChangeReferenceMethod(), this::changeReference);
-        return definition.service.build();
-    }
-
-    private final class Definition {
-        private final AuthInterceptor interceptor;
-        private final ServiceBuilder service;
-
-        Definition(AuthInterceptor interceptor) {
-            this.interceptor = interceptor;
-            this.service = new ServiceBuilder(CoordinationGrpc.SERVICE_NAME, interceptor);
-        }
-
-        <Q, R> void responses(MethodDescriptor<Q, R> method, Unary.Method<Q, R> served) {
-            service.unary(method, served);
-        }
-
-        <Q, R> void waits(MethodDescriptor<Q, R> method, WaitingCall.Method<Q, R> served) {
-            service.add(method, WaitingCall.opening(served, interceptor, streams));
-        }
-    }
-
-    /**
-     * All keys under a name. Permission on a lock's keys also covers a semaphore, a latch or a barrier of that name.
-     */
-    private static KeyRange under(ByteString name) {
-        return Contenders.keys(name);
+        return new ServiceBuilder(CoordinationGrpc.SERVICE_NAME, interceptor)
+                .add(CoordinationGrpc.getAcquireMethod(), WaitingCall.opening(this::acquire, interceptor, streams))
+                .unary(CoordinationGrpc.getReleaseMethod(), this::release)
+                .unary(CoordinationGrpc.getSetPermitsMethod(), this::setPermits)
+                .unary(CoordinationGrpc.getGetPermitsMethod(), this::getPermits)
+                .unary(CoordinationGrpc.getDrainPermitsMethod(), this::drainPermits)
+                .unary(CoordinationGrpc.getSetLatchMethod(), this::setLatch)
+                .unary(CoordinationGrpc.getCountDownLatchMethod(), this::countDownLatch)
+                .unary(CoordinationGrpc.getGetLatchMethod(), this::getLatch)
+                .add(
+                        CoordinationGrpc.getAwaitLatchMethod(),
+                        WaitingCall.opening(this::awaitLatch, interceptor, streams))
+                .add(
+                        CoordinationGrpc.getAwaitBarrierMethod(),
+                        WaitingCall.opening(this::awaitBarrier, interceptor, streams))
+                .unary(CoordinationGrpc.getChangeNumberMethod(), this::changeNumber)
+                .unary(CoordinationGrpc.getChangeReferenceMethod(), this::changeReference)
+                .build();
     }
 
     private static <T> CompletableFuture<T> may(
@@ -127,7 +97,7 @@ public final class CoordinationService {
     private static <T, R> WaitingCall.Wait<R> mayEnter(
             CallContext context, ByteString name, long session, Supplier<Claim<T>> recipe, Function<T, R> response) {
         return Contenders.waiting(
-                context.may(Action.READ_WRITE, under(name), session).thenApply(_ -> recipe.get()),
+                context.may(Action.READ_WRITE, keys(name), session).thenApply(_ -> recipe.get()),
                 done -> response.apply(done.value()));
     }
 
@@ -185,7 +155,7 @@ public final class CoordinationService {
     private static WaitingCall.Wait<AcquireResponse> tryExclusive(
             CallContext context, AcquireRequest request, FencedLock lock) {
         CompletableFuture<AcquireResponse> response = context.may(
-                        Action.READ_WRITE, under(request.getName()), request.getSession())
+                        Action.READ_WRITE, keys(request.getName()), request.getSession())
                 .thenCompose(_ -> lock.tryAcquire(request.getSession()))
                 .thenApply(outcome -> acquired(EtcdErrors.done(outcome).value()));
         return new WaitingCall.Wait<>(response, () -> {});
@@ -219,7 +189,7 @@ public final class CoordinationService {
         return may(
                         context,
                         Action.READ_WRITE,
-                        under(request.getName()),
+                        keys(request.getName()),
                         () -> request.getOnlyIfAbsent()
                                 ? semaphore.setPermitsIfAbsent(permits)
                                 : semaphore.setPermits(permits))
@@ -228,7 +198,7 @@ public final class CoordinationService {
 
     private CompletableFuture<GetPermitsResponse> getPermits(CallContext context, GetPermitsRequest request) {
         Semaphore semaphore = coordination.semaphore(name(request.getName()));
-        return may(context, Action.READ, under(request.getName()), semaphore::permits)
+        return may(context, Action.READ, keys(request.getName()), semaphore::permits)
                 .thenApply(found -> GetPermitsResponse.newBuilder()
                         .setPermits(found.permits())
                         .setAvailable(found.available())
@@ -238,7 +208,7 @@ public final class CoordinationService {
     private CompletableFuture<AcquireResponse> drainPermits(CallContext context, DrainPermitsRequest request) {
         Semaphore semaphore = coordination.semaphore(name(request.getName()));
         long session = session(request.getSession());
-        return context.may(Action.READ_WRITE, under(request.getName()), session)
+        return context.may(Action.READ_WRITE, keys(request.getName()), session)
                 .thenCompose(_ -> semaphore.drain(session))
                 .thenApply(outcome -> acquired(EtcdErrors.done(outcome).value()));
     }
@@ -246,19 +216,19 @@ public final class CoordinationService {
     private CompletableFuture<SetLatchResponse> setLatch(CallContext context, SetLatchRequest request) {
         Latch latch = coordination.latch(name(request.getName()));
         int count = positive("count", request.getCount());
-        return may(context, Action.READ_WRITE, under(request.getName()), () -> latch.set(count))
+        return may(context, Action.READ_WRITE, keys(request.getName()), () -> latch.set(count))
                 .thenApply(set -> SetLatchResponse.newBuilder().setSet(set).build());
     }
 
     private CompletableFuture<LatchResponse> countDownLatch(CallContext context, CountDownLatchRequest request) {
         Latch latch = coordination.latch(name(request.getName()));
-        return may(context, Action.READ_WRITE, under(request.getName()), latch::countDown)
+        return may(context, Action.READ_WRITE, keys(request.getName()), latch::countDown)
                 .thenApply(CoordinationService::count);
     }
 
     private CompletableFuture<LatchResponse> getLatch(CallContext context, GetLatchRequest request) {
         Latch latch = coordination.latch(name(request.getName()));
-        return may(context, Action.READ, under(request.getName()), latch::get).thenApply(CoordinationService::count);
+        return may(context, Action.READ, keys(request.getName()), latch::get).thenApply(CoordinationService::count);
     }
 
     private static LatchResponse count(int count) {
@@ -269,7 +239,7 @@ public final class CoordinationService {
         Latch latch = coordination.latch(name(request.getName()));
         Optional<Duration> timeout = timeout(request.hasPatienceMillis(), request.getPatienceMillis());
         return Contenders.waiting(
-                context.may(Action.READ, under(request.getName()))
+                context.may(Action.READ, keys(request.getName()))
                         .thenApply(_ -> timeout.map(latch::await).orElseGet(latch::await)),
                 open -> AwaitLatchResponse.newBuilder().setOpen(open.value()).build());
     }

@@ -29,22 +29,11 @@ import meridian.store.KeyValue;
 import meridian.store.Reply;
 
 /** Elections. */
-public final class ElectionService {
+public record ElectionService(Coordination coordination, Identity identity, OpenStreams streams) {
     private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
     private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
     private static final Status NO_LEADER_NAMED = Status.UNKNOWN.withDescription("\"leader\" field must be provided");
-
-    private final Coordination coordination;
-    private final Identity identity;
-    private final OpenStreams streams;
-    private final Contenders contenders;
-
-    public ElectionService(Coordination coordination, Identity identity, OpenStreams streams) {
-        this.coordination = coordination;
-        this.identity = identity;
-        this.streams = streams;
-        this.contenders = new Contenders(NOT_LEADER);
-    }
+    private static final Contenders CONTENDERS = new Contenders(NOT_LEADER);
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(ElectionGrpc.SERVICE_NAME, interceptor)
@@ -72,7 +61,7 @@ public final class ElectionService {
     private WaitingCall.Wait<CampaignResponse> campaign(CallContext context, CampaignRequest request) {
         Election election = coordination.election(ByteStrings.toBytes(request.getName()));
         Bytes value = ByteStrings.toBytes(request.getValue());
-        return contenders.enter(
+        return CONTENDERS.enter(
                 context,
                 request.getName(),
                 request.getLease(),
@@ -95,7 +84,7 @@ public final class ElectionService {
         LeaderKey leader = named(request.hasLeader(), request.getLeader());
         Bytes value = ByteStrings.toBytes(request.getValue());
         return Contenders.inEtcdsWords(context.may(Permission.Action.READ_WRITE, keys(leader), leader.getLease())
-                .thenCompose(_ -> contenders.lease(context, leader.getLease()))
+                .thenCompose(_ -> CONTENDERS.lease(context, leader.getLease()))
                 .thenCompose(lease -> anyElection(leader).proclaim(hold(leader, lease), value))
                 .thenApply(this::proclaimed));
     }

@@ -3,9 +3,12 @@ package meridian.etcd.service;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import meridian.base.Address;
 import meridian.base.Hashes;
 import meridian.base.NodeId;
+import meridian.etcd.EtcdErrors;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.store.Reply;
@@ -32,6 +35,14 @@ public final class Identity {
         return header(header.revision(), header.term());
     }
 
+    /** Returns a function that builds the response to a successful reply, and throws etcd's error for any other. */
+    <T, R> Function<Reply<T>, R> responding(BiFunction<ResponseHeader, T, R> response) {
+        return reply -> {
+            Reply.Done<T> done = EtcdErrors.done(reply);
+            return response.apply(header(done.header()), done.value());
+        };
+    }
+
     ResponseHeader header(long revision, long term) {
         return ResponseHeader.newBuilder()
                 .setClusterId(cluster)
@@ -55,11 +66,10 @@ public final class Identity {
 
     private long find() {
         Replicator.Status group = store.status().group();
-        for (Member member : group.members()) {
-            if (member.node().equals(group.self())) {
-                self = number(member.peer());
-                return self;
-            }
+        long found = number(group, group.self());
+        if (found != UNKNOWN) {
+            self = found;
+            return found;
         }
         return number("node " + group.self());
     }

@@ -37,35 +37,28 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     private boolean complete;
     private boolean closed;
 
-    private KeepAliveStream(
+    KeepAliveStream(
             ServerCall<?, LeaseKeepAliveResponse> call,
-            boolean requiresLeader,
+            Metadata headers,
             AuthInterceptor interceptor,
             Identity identity,
             OpenStreams streams) {
         this.call = call;
-        this.requiresLeader = requiresLeader;
+        this.requiresLeader = LeaderWatch.isDemandedBy(headers);
         this.interceptor = interceptor;
         this.identity = identity;
         this.streams = streams;
     }
 
-    static RequestListener<LeaseKeepAliveRequest> open(
-            ServerCall<?, LeaseKeepAliveResponse> call,
-            Metadata headers,
-            AuthInterceptor interceptor,
-            Identity identity,
-            EtcdLimits limits,
-            OpenStreams streams) {
-        var stream = new KeepAliveStream(call, LeaderWatch.isDemandedBy(headers), interceptor, identity, streams);
-        if (streams.admit(stream)) {
+    RequestListener<LeaseKeepAliveRequest> open(Metadata headers, EtcdLimits limits) {
+        if (streams.admit(this)) {
             interceptor
                     .admit(call, headers)
-                    .whenComplete((context, error) -> stream.begin(context, error, limits.keepAlivesPerStream()));
+                    .whenComplete((admitted, error) -> begin(admitted, error, limits.keepAlivesPerStream()));
         } else {
-            stream.end(EtcdErrors.TOO_MANY_REQUESTS);
+            end(EtcdErrors.TOO_MANY_REQUESTS);
         }
-        return stream;
+        return this;
     }
 
     private void begin(@Nullable CallContext admitted, @Nullable Throwable error, int requests) {

@@ -20,19 +20,10 @@ import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
 import meridian.etcd.ServiceBuilder;
 import meridian.store.Reply;
-import meridian.store.Store;
 import meridian.store.Transaction;
 
 /** Reads and writes. */
-public final class KvService {
-    private final Identity identity;
-    private final Replies replies;
-
-    public KvService(Identity identity) {
-        this.identity = identity;
-        this.replies = new Replies(identity);
-    }
-
+public record KvService(Identity identity) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(KVGrpc.SERVICE_NAME, interceptor)
                 .unary(KVGrpc.getRangeMethod(), this::range)
@@ -46,31 +37,35 @@ public final class KvService {
     private CompletableFuture<RangeResponse> range(CallContext context, RangeRequest request) {
         Optional<Duration> maxAge = context.maxAge();
         if (maxAge.isEmpty()) {
-            return context.cancelableStore().read(Requests.range(request)).thenApply(replies::range);
+            return context.cancelableStore()
+                    .read(Requests.range(request))
+                    .thenApply(identity.responding(Replies::range));
         }
         return context.cancelableStore()
                 .readRecent(
                         Requests.range(request.toBuilder().clearSerializable().build()), maxAge.get())
-                .thenApply(reply -> {
-                    context.reportAge(EtcdErrors.done(reply).value().age());
-                    return replies.range(reply.map(Store.RecentRead::read));
-                });
+                .thenApply(identity.responding((header, recent) -> {
+                    context.reportAge(recent.age());
+                    return Replies.range(header, recent.read());
+                }));
     }
 
     private CompletableFuture<PutResponse> put(CallContext context, PutRequest request) {
         return context.cancelableStore()
                 .transact(Transaction.of(Requests.put(request)))
-                .thenApply(replies::put);
+                .thenApply(identity.responding(Replies::singlePut));
     }
 
     private CompletableFuture<DeleteRangeResponse> delete(CallContext context, DeleteRangeRequest request) {
         return context.cancelableStore()
                 .transact(Transaction.of(Requests.delete(request)))
-                .thenApply(replies::delete);
+                .thenApply(identity.responding(Replies::singleDelete));
     }
 
     private CompletableFuture<TxnResponse> transact(CallContext context, TxnRequest request) {
-        return context.cancelableStore().transact(Requests.transaction(request)).thenApply(replies::transaction);
+        return context.cancelableStore()
+                .transact(Requests.transaction(request))
+                .thenApply(identity.responding(Replies::transaction));
     }
 
     private CompletableFuture<CompactionResponse> compact(CallContext context, CompactionRequest request) {

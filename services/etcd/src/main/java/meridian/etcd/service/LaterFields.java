@@ -65,9 +65,7 @@ public final class LaterFields {
     }
 
     public static AuthUserAddRequest userWithoutPassword(String name) {
-        UnknownFieldSet options = UnknownFieldSet.newBuilder()
-                .mergeVarintField(USER_ADD_OPTIONS_NO_PASSWORD, 1)
-                .build();
+        UnknownFieldSet options = single(USER_ADD_OPTIONS_NO_PASSWORD, 1);
         return AuthUserAddRequest.newBuilder()
                 .setName(name)
                 .setUnknownFields(UnknownFieldSet.newBuilder()
@@ -121,11 +119,7 @@ public final class LaterFields {
     }
 
     private static long number(Message message, int field) {
-        UnknownFieldSet unknown = message.getUnknownFields();
-        if (!unknown.hasField(field)) {
-            return 0;
-        }
-        var values = unknown.getField(field).getVarintList();
+        var values = message.getUnknownFields().getField(field).getVarintList();
         return values.isEmpty() ? 0 : values.getLast();
     }
 }

@@ -10,7 +10,6 @@ import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
 import meridian.etcd.AuthInterceptor;
@@ -23,18 +22,8 @@ import meridian.store.Store;
 import meridian.store.StoreError;
 
 /** Leases. */
-public final class LeaseService {
+public record LeaseService(Identity identity, EtcdLimits limits, OpenStreams streams) {
     private static final long GONE = -1;
-
-    private final Identity identity;
-    private final EtcdLimits limits;
-    private final OpenStreams streams;
-
-    public LeaseService(Identity identity, EtcdLimits limits, OpenStreams streams) {
-        this.identity = identity;
-        this.limits = limits;
-        this.streams = streams;
-    }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(LeaseGrpc.SERVICE_NAME, interceptor)
@@ -42,7 +31,8 @@ public final class LeaseService {
                 .unary(LeaseGrpc.getLeaseRevokeMethod(), this::revoke)
                 .add(
                         LeaseGrpc.getLeaseKeepAliveMethod(),
-                        (call, headers) -> KeepAliveStream.open(call, headers, interceptor, identity, limits, streams))
+                        (call, headers) -> new KeepAliveStream(call, headers, interceptor, identity, streams)
+                                .open(headers, limits))
                 .unary(LeaseGrpc.getLeaseTimeToLiveMethod(), this::timeToLive)
                 .unary(LaterFields.LEASE_LEASES, this::list)
                 .build();
@@ -51,16 +41,11 @@ public final class LeaseService {
     private CompletableFuture<LeaseGrantResponse> grant(CallContext context, LeaseGrantRequest request) {
         return context.store()
                 .grantLease(request.getID(), Duration.ofSeconds(request.getTTL()))
-                .thenApply(this::granted);
-    }
-
-    private LeaseGrantResponse granted(Reply<Store.Lease> outcome) {
-        Reply.Done<Store.Lease> done = EtcdErrors.done(outcome);
-        return LeaseGrantResponse.newBuilder()
-                .setHeader(identity.header(done.header()))
-                .setID(done.value().id())
-                .setTTL(done.value().timeToLive().toSeconds())
-                .build();
+                .thenApply(identity.responding((header, lease) -> LeaseGrantResponse.newBuilder()
+                        .setHeader(header)
+                        .setID(lease.id())
+                        .setTTL(lease.timeToLive().toSeconds())
+                        .build()));
     }
 
     private CompletableFuture<LeaseRevokeResponse> revoke(CallContext context, LeaseRevokeRequest request) {
@@ -99,11 +84,6 @@ public final class LeaseService {
     }
 
     private CompletableFuture<Empty> list(CallContext context, Empty request) {
-        return context.store().leases().thenApply(this::listed);
-    }
-
-    private Empty listed(Reply<List<Long>> reply) {
-        Reply.Done<List<Long>> done = EtcdErrors.done(reply);
-        return LaterFields.leases(identity.header(done.header()), done.value());
+        return context.store().leases().thenApply(identity.responding(LaterFields::leases));
     }
 }

@@ -21,20 +21,9 @@ import meridian.store.Reply;
 import meridian.store.Transaction;
 
 /** Locks. */
-public final class LockService {
+public record LockService(Coordination coordination, Identity identity, OpenStreams streams) {
     private static final Status SESSION_ENDED = Status.UNKNOWN.withDescription("mutex: session is expired");
-
-    private final Coordination coordination;
-    private final Identity identity;
-    private final OpenStreams streams;
-    private final Contenders contenders;
-
-    public LockService(Coordination coordination, Identity identity, OpenStreams streams) {
-        this.coordination = coordination;
-        this.identity = identity;
-        this.streams = streams;
-        this.contenders = new Contenders(SESSION_ENDED);
-    }
+    private static final Contenders CONTENDERS = new Contenders(SESSION_ENDED);
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(LockGrpc.SERVICE_NAME, interceptor)
@@ -45,7 +34,7 @@ public final class LockService {
 
     private WaitingCall.Wait<LockResponse> lock(CallContext context, LockRequest request) {
         Bytes name = ByteStrings.toBytes(request.getName());
-        return contenders.enter(
+        return CONTENDERS.enter(
                 context,
                 request.getName(),
                 request.getLease(),

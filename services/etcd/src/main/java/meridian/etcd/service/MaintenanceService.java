@@ -18,7 +18,6 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -37,21 +36,12 @@ import meridian.server.Tasks;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** etcd's Maintenance service. */
-public final class MaintenanceService {
-    private final Identity identity;
-    private final EtcdTimes times;
-    private final Executor blocking;
-    private final Executor snapshots;
-
-    /** @param snapshots refuses more than may be streamed at a time */
-    public MaintenanceService(Identity identity, EtcdTimes times, Executor blocking, Executor snapshots) {
-        this.identity = identity;
-        this.times = times;
-        this.blocking = blocking;
-        this.snapshots = snapshots;
-    }
-
+/**
+ * etcd's Maintenance service.
+ *
+ * @param snapshots refuses more than may be streamed at a time
+ */
+public record MaintenanceService(Identity identity, EtcdTimes times, Executor blocking, Executor snapshots) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return new ServiceBuilder(MaintenanceGrpc.SERVICE_NAME, interceptor)
                 .unary(MaintenanceGrpc.getAlarmMethod(), this::alarm)
@@ -95,13 +85,12 @@ public final class MaintenanceService {
 
     private CompletableFuture<AlarmResponse> alarmed(CallContext context, AlarmRequest request) {
         Store.StoreStatus before = context.store().status();
-        return context.store().alarm(Alarms.change(request, before.group())).thenApply(outcome -> {
-            Reply.Done<List<Store.Alarm>> done = EtcdErrors.done(outcome);
-            return AlarmResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .addAllAlarms(Alarms.respond(request, before, done.value()))
-                    .build();
-        });
+        return context.store()
+                .alarm(Alarms.change(request, before.group()))
+                .thenApply(identity.responding((header, result) -> AlarmResponse.newBuilder()
+                        .setHeader(header)
+                        .addAllAlarms(Alarms.respond(request, before, result))
+                        .build()));
     }
 
     private CompletableFuture<DefragmentResponse> defragment(CallContext context, DefragmentRequest request) {
@@ -116,13 +105,12 @@ public final class MaintenanceService {
     }
 
     private CompletableFuture<HashResponse> hash(CallContext context, HashRequest request) {
-        return context.store().hash(0).thenApply(reply -> {
-            Reply.Done<Store.HashResult> done = EtcdErrors.done(reply);
-            return HashResponse.newBuilder()
-                    .setHeader(identity.header(done.header()))
-                    .setHash(shortened(done.value().hash()))
-                    .build();
-        });
+        return context.store()
+                .hash(0)
+                .thenApply(identity.responding((header, result) -> HashResponse.newBuilder()
+                        .setHeader(header)
+                        .setHash(shortened(result.hash()))
+                        .build()));
     }
 
     private CompletableFuture<HashKVResponse> hashKeyValues(CallContext context, HashKVRequest request) {
@@ -143,7 +131,8 @@ public final class MaintenanceService {
 
     private RequestListener<SnapshotRequest> snapshot(
             ServerCall<?, SnapshotResponse> call, Metadata headers, AuthInterceptor interceptor) {
-        return SnapshotStream.open(call, headers, interceptor, identity, times.snapshotStallMax(), snapshots);
+        call.request(1);
+        return new SnapshotStream(call, headers, interceptor, identity, times.snapshotStallMax(), snapshots);
     }
 
     private CompletableFuture<MoveLeaderResponse> moveLeader(CallContext context, MoveLeaderRequest request) {

@@ -9,52 +9,30 @@ import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.List;
 import meridian.base.Invariant;
-import meridian.etcd.EtcdErrors;
-import meridian.etcd.EtcdException;
 import meridian.store.KeyValue;
-import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
 
-/** From the store's replies to etcd's. Refusals and writes that did not happen are thrown as {@link EtcdException}. */
+/** Translates the store's results to etcd's responses. */
 final class Replies {
-    private final Identity identity;
+    private Replies() {}
 
-    Replies(Identity identity) {
-        this.identity = identity;
+    static PutResponse singlePut(ResponseHeader header, Store.TransactionResult result) {
+        Invariant.check(result.results().getFirst() instanceof Result.Put, "a put returned an unexpected result");
+        return put(header, (Result.Put) result.results().getFirst());
     }
 
-    RangeResponse range(Reply<Result.Read> reply) {
-        Reply.Done<Result.Read> done = EtcdErrors.done(reply);
-        return range(identity.header(done.header()), done.value());
+    static DeleteRangeResponse singleDelete(ResponseHeader header, Store.TransactionResult result) {
+        Invariant.check(result.results().getFirst() instanceof Result.Delete, "a delete returned an unexpected result");
+        return delete(header, (Result.Delete) result.results().getFirst());
     }
 
-    PutResponse put(Reply<Store.TransactionResult> outcome) {
-        Reply.Done<Store.TransactionResult> done = EtcdErrors.done(outcome);
-        Invariant.check(only(done) instanceof Result.Put, "a put returned an unexpected result");
-        return put(identity.header(done.header()), (Result.Put) only(done));
+    static TxnResponse transaction(ResponseHeader header, Store.TransactionResult result) {
+        return transaction(header, result.succeeded(), result.results());
     }
 
-    DeleteRangeResponse delete(Reply<Store.TransactionResult> outcome) {
-        Reply.Done<Store.TransactionResult> done = EtcdErrors.done(outcome);
-        Invariant.check(only(done) instanceof Result.Delete, "a delete returned an unexpected result");
-        return delete(identity.header(done.header()), (Result.Delete) only(done));
-    }
-
-    TxnResponse transaction(Reply<Store.TransactionResult> outcome) {
-        Reply.Done<Store.TransactionResult> done = EtcdErrors.done(outcome);
-        return transaction(
-                identity.header(done.header()),
-                done.value().succeeded(),
-                done.value().results());
-    }
-
-    private static Result only(Reply.Done<Store.TransactionResult> done) {
-        return done.value().results().getFirst();
-    }
-
-    private static RangeResponse range(ResponseHeader header, Result.Read read) {
+    static RangeResponse range(ResponseHeader header, Result.Read read) {
         RangeResponse.Builder response = RangeResponse.newBuilder()
                 .setHeader(header)
                 .setCount(read.count())

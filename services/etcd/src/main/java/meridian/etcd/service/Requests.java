@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.WatchCreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Bytes;
@@ -17,6 +18,7 @@ import meridian.store.Comparison;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
 import meridian.store.Transaction;
+import meridian.store.WatchQuery;
 
 /**
  * From etcd's requests to the store's. Throws {@link EtcdException} for what the store's records cannot represent; all
@@ -168,5 +170,16 @@ final class Requests {
 
     private static boolean isZero(ByteString end) {
         return end.size() == 1 && end.byteAt(0) == 0;
+    }
+
+    /** Unlike elsewhere, no key means the smallest one. */
+    static WatchQuery watch(WatchCreateRequest request) {
+        ByteString key = request.getKey().isEmpty() ? ByteString.copyFrom(new byte[1]) : request.getKey();
+        return new WatchQuery(
+                keys(key, request.getRangeEnd()),
+                Math.max(0, request.getStartRevision()),
+                !request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT),
+                !request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE),
+                request.getPrevKv());
     }
 }

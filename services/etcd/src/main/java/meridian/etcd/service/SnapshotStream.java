@@ -36,7 +36,7 @@ final class SnapshotStream extends RequestListener<SnapshotRequest> {
 
     private volatile Optional<CallContext> context = Optional.empty();
 
-    private SnapshotStream(
+    SnapshotStream(
             ServerCall<?, SnapshotResponse> call,
             Metadata headers,
             AuthInterceptor interceptor,
@@ -49,17 +49,6 @@ final class SnapshotStream extends RequestListener<SnapshotRequest> {
         this.identity = identity;
         this.stallMax = stallMax;
         this.executor = executor;
-    }
-
-    static RequestListener<SnapshotRequest> open(
-            ServerCall<?, SnapshotResponse> call,
-            Metadata headers,
-            AuthInterceptor interceptor,
-            Identity identity,
-            Duration stallMax,
-            Executor executor) {
-        call.request(1);
-        return new SnapshotStream(call, headers, interceptor, identity, stallMax, executor);
     }
 
     @Override

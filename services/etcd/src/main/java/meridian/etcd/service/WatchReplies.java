@@ -12,19 +12,9 @@ import meridian.store.WatchEvent;
 import meridian.store.Watcher;
 
 /** Builds a watch stream's responses. */
-public final class WatchReplies {
+public record WatchReplies(Identity identity, LeaderWatch leader, int fragmentBytesMax) {
     /** The ID in responses that belong to no watch, or to the whole stream. */
     static final long NO_WATCH = -1;
-
-    private final Identity identity;
-    private final LeaderWatch leader;
-    private final int fragmentBytesMax;
-
-    public WatchReplies(Identity identity, LeaderWatch leader, int fragmentBytesMax) {
-        this.identity = identity;
-        this.leader = leader;
-        this.fragmentBytesMax = fragmentBytesMax;
-    }
 
     WatchResponse created(Watch watch) {
         return response(watch.id, watch.watcher.createdRevision())

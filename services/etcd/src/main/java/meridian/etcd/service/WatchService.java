@@ -6,7 +6,6 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
-import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -19,33 +18,18 @@ import meridian.etcd.RequestListener;
 import meridian.etcd.ServiceBuilder;
 import meridian.server.EventLoops;
 
-/** etcd's Watch service: the state shared by all streams. */
-public final class WatchService {
-    private final AuthInterceptor interceptor;
-    private final WatchReplies replies;
-    private final EtcdLimits limits;
-    private final Duration progressInterval;
-    private final OpenStreams streams;
-    private final EventLoops loops;
-    private final Executor blocking;
-
-    /** @param blocking takes one task for each stream at a time */
-    public WatchService(
-            AuthInterceptor interceptor,
-            WatchReplies replies,
-            EtcdConfig config,
-            OpenStreams streams,
-            EventLoops loops,
-            Executor blocking) {
-        this.interceptor = interceptor;
-        this.replies = replies;
-        this.limits = config.limits();
-        this.progressInterval = config.times().progressInterval();
-        this.streams = streams;
-        this.loops = loops;
-        this.blocking = blocking;
-    }
-
+/**
+ * etcd's Watch service: the state shared by all streams.
+ *
+ * @param blocking takes one task for each stream at a time
+ */
+public record WatchService(
+        AuthInterceptor interceptor,
+        WatchReplies replies,
+        EtcdConfig config,
+        OpenStreams streams,
+        EventLoops loops,
+        Executor blocking) {
     public ServerServiceDefinition definition() {
         return new ServiceBuilder(WatchGrpc.SERVICE_NAME, interceptor)
                 .add(WatchGrpc.getWatchMethod(), this::open)
@@ -62,16 +46,8 @@ public final class WatchService {
         return stream;
     }
 
-    AuthInterceptor interceptor() {
-        return interceptor;
-    }
-
-    WatchReplies replies() {
-        return replies;
-    }
-
     EtcdLimits limits() {
-        return limits;
+        return config.limits();
     }
 
     SerialTask turns(SerialTask.Turn turn) {
@@ -79,11 +55,7 @@ public final class WatchService {
     }
 
     Future<?> everyProgressInterval(Runnable task) {
-        long nanos = progressInterval.toNanos();
+        long nanos = config.times().progressInterval().toNanos();
         return loops.current().scheduleAtFixedRate(task, nanos, nanos, TimeUnit.NANOSECONDS);
-    }
-
-    void left(WatchStream stream) {
-        streams.left(stream);
     }
 }

@@ -14,7 +14,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import meridian.base.KeyRange;
 import meridian.base.SerialTask;
 import meridian.base.ShrinkingMap;
 import meridian.etcd.CallContext;
@@ -159,7 +158,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
             return;
         }
         finished = true;
-        service.left(this);
+        service.streams().left(this);
         progressTimer.ifPresent(timer -> timer.cancel(false));
         watches.values().forEach(watch -> watch.watcher.close());
         watches.clear();
@@ -190,9 +189,9 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     }
 
     private void create(WatchCreateRequest request) {
-        KeyRange range = WatchRequests.range(request);
+        WatchQuery query = Requests.watch(request);
         long id = LaterFields.watchId(request);
-        if (range.isEmpty()) {
+        if (query.range().isEmpty()) {
             call.sendMessage(replies.refused("mvcc: watcher range is empty"));
         } else if (watches.containsKey(id) && id != 0) {
             call.sendMessage(replies.refused("mvcc: duplicate watch ID provided on the WatchStream"));
@@ -200,7 +199,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
             call.sendMessage(replies.refused("etcdserver: too many requests"));
         } else {
             try {
-                begin(id == 0 ? freeId() : id, request, WatchRequests.query(range, request));
+                begin(id == 0 ? freeId() : id, request, query);
             } catch (NotSupported e) {
                 call.sendMessage(replies.refused("meridian: " + e.getMessage()));
             }
@@ -353,10 +352,6 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     }
 
     private long leastSeen() {
-        long least = Long.MAX_VALUE;
-        for (Watch watch : watches.values()) {
-            least = Math.min(least, watch.seen);
-        }
-        return least;
+        return watches.values().stream().mapToLong(watch -> watch.seen).min().orElse(Long.MAX_VALUE);
     }
 }

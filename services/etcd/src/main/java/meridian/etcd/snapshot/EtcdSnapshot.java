@@ -29,19 +29,11 @@ import meridian.store.state.ContentSink;
  * An etcd snapshot: {@code etcdctl snapshot save} copies the database file and appends its SHA-256. The database file
  * of a stopped member works too.
  */
-public final class EtcdSnapshot {
+public record EtcdSnapshot(Disk disk, Path file) {
     private static final int DIGEST = 32;
     private static final int CHUNK = 1 << 20;
     private static final int TTL_FIELD = 2;
     private static final int ID_FIELD = 1;
-
-    private final Disk disk;
-    private final Path file;
-
-    public EtcdSnapshot(Disk disk, Path file) {
-        this.disk = disk;
-        this.file = file;
-    }
 
     public static boolean isOne(Disk disk, Path file) {
         return BoltReader.isOne(disk, file);

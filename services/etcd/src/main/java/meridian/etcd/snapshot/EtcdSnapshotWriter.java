@@ -40,11 +40,7 @@ public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
 
     /** A user's options, which the stubs do not know: none are set, but etcd expects them to be there. */
     private static final UnknownFieldSet OPTIONS = UnknownFieldSet.newBuilder()
-            .addField(
-                    4,
-                    UnknownFieldSet.Field.newBuilder()
-                            .addLengthDelimited(ByteString.EMPTY)
-                            .build())
+            .mergeLengthDelimitedField(4, ByteString.EMPTY)
             .build();
 
     private final Disk disk;
