@@ -66,8 +66,7 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
             throws InterruptedException, ExecutionException {
         Path scratch = node.folder().resolve("backup/scratch");
         disk.delete(scratch);
-        disk.createFolders(scratch);
-        disk.hide(scratch);
+        disk.createPrivateFolder(scratch);
         try (BackupWriter writer = new BackupWriter(repository, scratch.resolve("index"), node.environment(), meter)) {
             boolean incremental =
                     writer.reuseExisting(task.kind() == Task.Kind.FULL_BACKUP ? Duration.ZERO : config.fullEvery());

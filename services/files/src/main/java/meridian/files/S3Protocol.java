@@ -31,11 +31,6 @@ final class S3Protocol implements ClientProtocol {
         return "s3";
     }
 
-    @Override
-    public String url(Address address, boolean tls) {
-        return (tls ? "https://" : "http://") + address;
-    }
-
     /** Only a node knows the master key, so it derives the access key of a token. */
     @Override
     public Map<String, String> variables(Target target) {

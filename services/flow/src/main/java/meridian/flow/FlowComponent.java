@@ -3,7 +3,6 @@ package meridian.flow;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Address;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -104,11 +103,6 @@ public final class FlowComponent implements Component<FlowConfig> {
         @Override
         public String name() {
             return "webhook";
-        }
-
-        @Override
-        public String url(Address address, boolean tls) {
-            return (tls ? "https://" : "http://") + address;
         }
 
         @Override

@@ -65,8 +65,7 @@ final class Workers {
     /** Creates the temporary folder of a worker, with the jars of its functions and its pinned models. */
     WorkerApi.Definition prepare(String name, String text, List<byte[]> jars, Map<String, String> models) {
         clear(name);
-        disk.createFolders(scratch(name));
-        disk.hide(scratch(name));
+        disk.createPrivateFolder(scratch(name));
         List<Path> files = IntStream.range(0, jars.size())
                 .mapToObj(i -> scratch(name).resolve("functions-" + i + ".jar"))
                 .toList();

@@ -40,7 +40,11 @@ public record KafkaComponentConfig(
         Address listen = PORTS.read(
                 fields,
                 "Where Kafka clients connect. The next port is for logins with a password or a token (SASL PLAIN), and the two after that are for inter-broker traffic. Beyond loopback it requires `kafka.tls`.");
-        Optional<TlsFiles> tls = fields.optionalGroup("tls", KafkaComponentConfig::readTls, "TLS for Kafka clients.");
+        Optional<TlsFiles> tls = fields.optionalGroup(
+                "tls",
+                TlsFiles.withAuthorities(
+                        "PEM file with the CAs for client certificates, which the first port then requires."),
+                "TLS for Kafka clients.");
         return new KafkaComponentConfig(
                 startup,
                 memory,
@@ -68,14 +72,5 @@ public record KafkaComponentConfig(
                         "settings",
                         Kinds.TEXT,
                         "Kafka broker settings, such as `log.retention.hours`, as in Kafka's documentation."));
-    }
-
-    private static TlsFiles readTls(Fields fields) {
-        return TlsFiles.read(
-                fields,
-                fields.optional(
-                        "authorities",
-                        Kinds.FILE,
-                        "PEM file with the CAs for client certificates, which the first port then requires."));
     }
 }

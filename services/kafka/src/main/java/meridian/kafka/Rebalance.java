@@ -26,25 +26,13 @@ import org.slf4j.LoggerFactory;
  * Gives each new broker its share of the partitions, once, so that later manual reassignments stay. It uses Kafka's
  * replication throttle, which limits only replicas that are not in sync.
  */
-final class Rebalance {
+record Rebalance(NodeContext node, Map<String, Object> connection, Decommission decommission, long bytesPerSecond) {
     /** Followed by a node. The value is the directory id of its broker, which has its share. */
     static final String BALANCED = "balanced/";
 
     private static final Logger LOG = LoggerFactory.getLogger(Rebalance.class);
     private static final String RATE = "follower.replication.throttled.rate";
     private static final String THROTTLED_REPLICAS = "follower.replication.throttled.replicas";
-
-    private final NodeContext node;
-    private final Map<String, Object> connection;
-    private final Decommission decommission;
-    private final long bytesPerSecond;
-
-    Rebalance(NodeContext node, Map<String, Object> connection, Decommission decommission, long bytesPerSecond) {
-        this.node = node;
-        this.connection = connection;
-        this.decommission = decommission;
-        this.bytesPerSecond = bytesPerSecond;
-    }
 
     /** One step of the leader's job. */
     void run() throws InterruptedException, ExecutionException {

@@ -3,7 +3,6 @@ package meridian.registry;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Address;
 import meridian.component.ClientProtocol;
 
 /** How Consul's clients find the registry. */
@@ -11,11 +10,6 @@ final class ConsulProtocol implements ClientProtocol {
     @Override
     public String name() {
         return "consul";
-    }
-
-    @Override
-    public String url(Address address, boolean tls) {
-        return (tls ? "https://" : "http://") + address;
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class RegistryComponent implements Component<RegistryConfig> {
 
     @Override
     public List<CommandEntry> commands() {
-        return List.of(ServiceCommands.group(RegistryConfig.PORT.usual()));
+        return List.of(ServiceCommands.group());
     }
 
     @Override

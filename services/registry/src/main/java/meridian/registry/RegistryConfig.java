@@ -21,7 +21,7 @@ public record RegistryConfig(
         HttpConfig http,
         CheckConfig checks,
         DnsConfig dns) {
-    static final PortSpec PORT = PortSpec.of(8500, true);
+    public static final PortSpec PORT = PortSpec.of(8500, true);
 
     static RegistryConfig read(Fields fields) {
         return new RegistryConfig(
@@ -33,12 +33,8 @@ public record RegistryConfig(
                                 "Where Consul's HTTP clients connect. Beyond loopback it requires `registry.tls`."),
                         fields.optionalGroup(
                                 "tls",
-                                tls -> TlsFiles.read(
-                                        tls,
-                                        tls.optional(
-                                                "authorities",
-                                                Kinds.FILE,
-                                                "The CAs of client certificates. With them, each client must present one.")),
+                                TlsFiles.withAuthorities(
+                                        "The CAs of client certificates. With them, each client must present one."),
                                 "TLS for HTTP clients.")),
                 DnsConfig.PORT.read(fields, "Where DNS is served, over UDP and TCP; see `registry.dns.clients`."),
                 fields.value(

@@ -22,12 +22,8 @@ public record ZooKeeperConfig(
                                 "Where ZooKeeper clients connect; the next two ports are for other servers. Beyond loopback it requires `zookeeper.tls`."),
                         fields.optionalGroup(
                                 "tls",
-                                tls -> TlsFiles.read(
-                                        tls,
-                                        tls.optional(
-                                                "authorities",
-                                                Kinds.FILE,
-                                                "PEM file with the CAs for client certificates, which are then required.")),
+                                TlsFiles.withAuthorities(
+                                        "PEM file with the CAs for client certificates, which are then required."),
                                 "TLS for clients.")),
                 fields.value(
                         "memory",

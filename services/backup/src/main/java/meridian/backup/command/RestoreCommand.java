@@ -64,8 +64,7 @@ final class RestoreCommand extends LocationCommand {
         Path scratch = target.scratch();
         try {
             disk.delete(scratch);
-            disk.createFolders(scratch);
-            disk.hide(scratch);
+            disk.createPrivateFolder(scratch);
             Map<String, byte[]> files = unpack(locked, backup, scratch);
             Path snapshot = scratch.resolve(SpaceBackup.DEFAULT);
             target.restore(

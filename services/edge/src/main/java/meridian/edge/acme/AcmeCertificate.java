@@ -94,8 +94,7 @@ public final class AcmeCertificate implements BuiltInHandler, AutoCloseable {
         this.ports = ports;
         this.files = new KeyFiles(folder.resolve("certificate.pem"), folder.resolve("key.pem"));
         try {
-            ports.disk().createFolders(folder);
-            ports.disk().hide(folder);
+            ports.disk().createPrivateFolder(folder);
             if (!hasUsableFiles()) {
                 write(Pem.placeholder());
             }

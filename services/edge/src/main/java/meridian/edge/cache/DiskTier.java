@@ -117,8 +117,7 @@ final class DiskTier implements AutoCloseable {
         PurgeHistory.Position since = history.position();
         submit(() -> {
             try {
-                disk.createFolders(folder);
-                disk.hide(folder);
+                disk.createPrivateFolder(folder);
                 for (int i = 0; i < FOLDERS && !closed; i++) {
                     for (Path file : disk.list(subfolder(i))) {
                         if (checkpoint.isEmpty() || !recover(file, since, onFound)) {

@@ -9,11 +9,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.command.ClusterCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.component.Formats;
@@ -26,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands for the cache: of all nodes of a cluster, or of a standalone gateway. */
-abstract class CacheCommand extends ClusterCommand implements Callable<Integer> {
+abstract class CacheCommand extends ClusterCommand implements Runnable {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
 
     @Option(
@@ -101,7 +99,7 @@ abstract class CacheCommand extends ClusterCommand implements Callable<Integer> 
         private boolean soft;
 
         @Override
-        public Integer call() {
+        public void run() {
             ObjectNode request = Json.object().put("soft", soft);
             urls.forEach(request.putArray("urls")::add);
             (all ? List.of("*") : prefixes).forEach(request.putArray("prefixes")::add);
@@ -128,7 +126,6 @@ abstract class CacheCommand extends ClusterCommand implements Callable<Integer> 
                         + ". The purge is committed: a node applies it when it is back,"
                         + " and until then serves stored responses for cache.offline-max at most.");
             }
-            return ExitCode.OK;
         }
     }
 
@@ -140,7 +137,7 @@ abstract class CacheCommand extends ClusterCommand implements Callable<Integer> 
         private String url = "";
 
         @Override
-        public Integer call() {
+        public void run() {
             JsonNode result = run(
                     CacheOperations.CACHED,
                     Json.object().put("url", url),
@@ -150,7 +147,7 @@ abstract class CacheCommand extends ClusterCommand implements Callable<Integer> 
                             RESPONSE_MAX));
             if (output == OutputFormat.json) {
                 screen.json(result);
-                return ExitCode.OK;
+                return;
             }
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("CACHE", "STATE", "STATUS", "AGE", "TTL", "SIZE", "HITS", "DETAILS"));
@@ -161,7 +158,6 @@ abstract class CacheCommand extends ClusterCommand implements Callable<Integer> 
                 }
             }
             screen.table(rows);
-            return ExitCode.OK;
         }
 
         private static List<String> row(JsonNode node, JsonNode object) {

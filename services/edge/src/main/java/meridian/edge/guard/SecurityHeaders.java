@@ -5,7 +5,7 @@ import io.netty.util.AsciiString;
 import meridian.edge.request.Request;
 
 /** Adds browser security headers to a response. */
-final class SecurityHeaders {
+record SecurityHeaders(boolean override) {
     private static final AsciiString TRANSPORT = AsciiString.cached("strict-transport-security");
     private static final AsciiString TRANSPORT_VALUE = AsciiString.cached("max-age=31536000");
     private static final AsciiString TYPES = AsciiString.cached("x-content-type-options");
@@ -14,12 +14,6 @@ final class SecurityHeaders {
     private static final AsciiString FRAMES_VALUE = AsciiString.cached("SAMEORIGIN");
     private static final AsciiString REFERRER = AsciiString.cached("referrer-policy");
     private static final AsciiString REFERRER_VALUE = AsciiString.cached("strict-origin-when-cross-origin");
-
-    private final boolean override;
-
-    SecurityHeaders(boolean override) {
-        this.override = override;
-    }
 
     /** Browsers ignore HSTS without TLS (RFC 6797, 7.2). */
     void complete(Request request, HttpHeaders response) {

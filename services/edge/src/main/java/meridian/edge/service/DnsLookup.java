@@ -19,14 +19,8 @@ import meridian.base.Address;
 import meridian.edge.balance.EndpointInfo;
 
 /** One blocking DNS lookup. */
-final class DnsLookup {
+record DnsLookup(DnsNameResolver resolver) {
     private static final int WEIGHT_MAX = 1_000;
-
-    private final DnsNameResolver resolver;
-
-    DnsLookup(DnsNameResolver resolver) {
-        this.resolver = resolver;
-    }
 
     /** @param places sorted, regardless of the order in the response */
     record Response(List<EndpointInfo> places, long timeToLiveSeconds) {}

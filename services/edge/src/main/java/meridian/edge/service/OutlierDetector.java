@@ -8,18 +8,12 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /** Outlier detection: finds endpoints that perform worse than the others. */
-final class OutlierDetector {
+record OutlierDetector(OutlierConfig config) {
     /** A smaller latency difference causes no ejection, whatever the ratio. */
     private static final double SLOWER_BY_NANOS = 5e6;
 
     private static final double TIMES_AS_MANY_ERRORS = 2;
     private static final double PERCENT = 100;
-
-    private final OutlierConfig config;
-
-    OutlierDetector(OutlierConfig config) {
-        this.config = config;
-    }
 
     /** @param why a human-readable reason */
     record Suspect(ServiceEndpoint member, double severity, String why) {}

@@ -79,8 +79,7 @@ public final class Volumes implements AutoCloseable {
 
     private synchronized ChunkIndex index() {
         if (index == null) {
-            disk.createFolders(folder);
-            disk.hide(folder);
+            disk.createPrivateFolder(folder);
             index = new ChunkIndex(
                     folder.resolve("index"), disk, numbers().stream().map(this::records));
         }

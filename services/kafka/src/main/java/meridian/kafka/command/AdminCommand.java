@@ -4,12 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Poll;
 import meridian.cluster.VoterPlacement;
 import meridian.command.BaseCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.component.application.PlacementOptions;
 import org.apache.kafka.clients.admin.Admin;
@@ -20,7 +18,7 @@ import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import picocli.CommandLine.Mixin;
 
 /** Base class of commands that use Kafka's admin client. */
-abstract class AdminCommand extends BaseCommand implements Callable<Integer> {
+abstract class AdminCommand extends BaseCommand implements Runnable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int POLLS_MAX = 60;
     private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
@@ -32,10 +30,9 @@ abstract class AdminCommand extends BaseCommand implements Callable<Integer> {
     final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
 
     @Override
-    public final Integer call() {
+    public final void run() {
         try (Admin admin = connection.admin()) {
             run(admin);
-            return ExitCode.OK;
         }
     }
 

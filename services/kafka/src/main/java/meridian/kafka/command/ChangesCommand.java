@@ -3,9 +3,7 @@ package meridian.kafka.command;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import meridian.command.ClusterCommand;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.server.Json;
 import meridian.spaces.Spaces;
@@ -14,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages change feeds: topics that receive every change of a key prefix. */
-public abstract class ChangesCommand extends ClusterCommand implements Callable<Integer> {
+public abstract class ChangesCommand extends ClusterCommand implements Runnable {
     // Operations of the nodes.
     public static final String CREATE = "create-change-feed";
     public static final String DELETE = "delete-change-feed";
@@ -43,10 +41,9 @@ public abstract class ChangesCommand extends ClusterCommand implements Callable<
         private String prefix = "";
 
         @Override
-        public Integer call() {
+        public void run() {
             remote.with(session -> session.run(CREATE, request(topic).put("prefix", prefix)));
             screen.remark(topic + " gets each change of the keys that begin with " + prefix + ".");
-            return ExitCode.OK;
         }
     }
 
@@ -55,7 +52,7 @@ public abstract class ChangesCommand extends ClusterCommand implements Callable<
             footer = {"", "Examples:", "  meridian kafka changes list"})
     static final class ListChanges extends ChangesCommand {
         @Override
-        public Integer call() {
+        public void run() {
             List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "KEYS", "SPACE")));
             remote.with(session -> session.run(LIST, Json.object()))
                     .path("feeds")
@@ -64,7 +61,6 @@ public abstract class ChangesCommand extends ClusterCommand implements Callable<
                             each.path("prefix").asText(),
                             each.path("space").asText())));
             screen.table(rows);
-            return ExitCode.OK;
         }
     }
 
@@ -76,14 +72,13 @@ public abstract class ChangesCommand extends ClusterCommand implements Callable<
         private String topic = "";
 
         @Override
-        public Integer call() {
+        public void run() {
             if (!remote.with(session -> session.run(DELETE, request(topic)))
                     .path("deleted")
                     .asBoolean()) {
                 throw new Failure("No changes are sent to " + topic + ". See ./meridian kafka changes list");
             }
             screen.remark(topic + " gets no more changes.");
-            return ExitCode.OK;
         }
     }
 }

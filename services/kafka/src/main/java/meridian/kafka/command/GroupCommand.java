@@ -46,11 +46,10 @@ abstract class GroupCommand extends AdminCommand {
                             .put("state", state(each)));
                     screen.json(root);
                 }
-                case text -> {
-                    List<List<String>> rows = new ArrayList<>(List.of(List.of("GROUP", "TYPE", "STATE")));
-                    groups.forEach(each -> rows.add(List.of(each.groupId(), type(each), state(each))));
-                    screen.table(rows);
-                }
+                case text ->
+                    screen.table(
+                            "GROUP TYPE STATE",
+                            groups.stream().map(each -> List.of(each.groupId(), type(each), state(each))));
             }
         }
 

@@ -101,15 +101,17 @@ abstract class TopicCommand extends AdminCommand {
                             .addAll(topics.stream().map(TopicCommand::json).toList());
                     screen.json(root);
                 }
-                case text -> {
-                    List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "PARTITIONS", "REPLICAS")));
-                    topics.forEach(topic -> rows.add(List.of(
-                            topic.name(),
-                            Integer.toString(topic.partitions().size()),
-                            Integer.toString(
-                                    topic.partitions().getFirst().replicas().size()))));
-                    screen.table(rows);
-                }
+                case text ->
+                    screen.table(
+                            "TOPIC PARTITIONS REPLICAS",
+                            topics.stream()
+                                    .map(topic -> List.of(
+                                            topic.name(),
+                                            Integer.toString(topic.partitions().size()),
+                                            Integer.toString(topic.partitions()
+                                                    .getFirst()
+                                                    .replicas()
+                                                    .size()))));
             }
         }
     }

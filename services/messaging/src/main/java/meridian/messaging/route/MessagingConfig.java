@@ -49,12 +49,8 @@ public record MessagingConfig(
                                 "Where NATS clients connect; the next port is for WebSocket. Beyond loopback it requires `messaging.tls`."),
                         fields.optionalGroup(
                                 "tls",
-                                tls -> TlsFiles.read(
-                                        tls,
-                                        tls.optional(
-                                                "authorities",
-                                                Kinds.FILE,
-                                                "PEM file with the CAs for client certificates, which are then required.")),
+                                TlsFiles.withAuthorities(
+                                        "PEM file with the CAs for client certificates, which are then required."),
                                 "TLS for both ports.")),
                 fields.value(
                         "advertised-host",

@@ -38,12 +38,8 @@ public record PostgresConfig(
                                 "The read-write port of all databases; the next port is read-only. Beyond loopback it requires `postgres.tls`."),
                         fields.optionalGroup(
                                 "tls",
-                                tls -> TlsFiles.read(
-                                        tls,
-                                        tls.optional(
-                                                "authorities",
-                                                Kinds.FILE,
-                                                "PEM file with the CAs for client certificates, which are then required.")),
+                                TlsFiles.withAuthorities(
+                                        "PEM file with the CAs for client certificates, which are then required."),
                                 "TLS for both ports, which then refuse plaintext.")),
                 fields
                         .values(

@@ -49,8 +49,7 @@ public final class DataDirectory implements AutoCloseable {
         this.shell = new Shell(installation, this.folder, user);
         this.timelines = new Timelines(walFolder(), machine.disk(), shell);
         Disk disk = machine.disk();
-        disk.createFolders(folder);
-        disk.hide(folder);
+        disk.createPrivateFolder(folder);
         shell.grant(folder);
         this.identity = Optional.of(identityFile(folder))
                 .filter(file -> disk.exists(file) && disk.exists(folder.resolve("data")))

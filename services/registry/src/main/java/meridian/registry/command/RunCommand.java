@@ -45,10 +45,6 @@ final class RunCommand extends ServiceCommand {
 
     private boolean deregistered;
 
-    RunCommand(int usualPort) {
-        super(usualPort);
-    }
-
     @Override
     int run(RegistryClient client, List<String> regions) throws IOException, InterruptedException {
         ObjectNode definition = instance.definition(client);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.command.ClusterCommand;
 import meridian.command.Failure;
+import meridian.registry.RegistryConfig;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code meridian service} share. */
@@ -16,18 +17,12 @@ abstract class ServiceCommand extends ClusterCommand implements Callable<Integer
             description = "The region (default: all for reading, that of the first node for registering).")
     private String region = "";
 
-    private final int usualPort;
-
-    ServiceCommand(int usualPort) {
-        this.usualPort = usualPort;
-    }
-
     /** @param regions the selected ones, beginning with that of the node */
     abstract int run(RegistryClient client, List<String> regions) throws IOException, InterruptedException;
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
-        RegistryClient client = new RegistryClient(remote, usualPort);
+        RegistryClient client = new RegistryClient(remote, RegistryConfig.PORT.usual());
         List<String> all = client.get("catalog/datacenters")
                 .json()
                 .valueStream()

@@ -28,17 +28,17 @@ import picocli.CommandLine.Parameters;
 public final class ServiceCommands {
     private ServiceCommands() {}
 
-    public static CommandEntry group(int port) {
+    public static CommandEntry group() {
         return CommandEntry.group(
                 "service",
                 "Registers and finds services in the registry.",
                 () -> List.of(
-                        CommandEntry.of("list", () -> new ListServices(port)),
-                        CommandEntry.of("show", () -> new Show(port)),
-                        CommandEntry.of("register", () -> new Register(port)),
-                        CommandEntry.of("deregister", () -> new Deregister(port)),
-                        CommandEntry.of("watch", () -> new Watch(port)),
-                        CommandEntry.of("run", () -> new RunCommand(port))));
+                        CommandEntry.of("list", () -> new ListServices()),
+                        CommandEntry.of("show", () -> new Show()),
+                        CommandEntry.of("register", () -> new Register()),
+                        CommandEntry.of("deregister", () -> new Deregister()),
+                        CommandEntry.of("watch", () -> new Watch()),
+                        CommandEntry.of("run", () -> new RunCommand())));
     }
 
     private static String healthPath(String service, String region) {
@@ -83,10 +83,6 @@ public final class ServiceCommands {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        ListServices(int port) {
-            super(port);
-        }
-
         @Override
         int run(RegistryClient client, List<String> regions) {
             List<JsonNode> services = new ArrayList<>();
@@ -109,15 +105,14 @@ public final class ServiceCommands {
             switch (output) {
                 case json -> screen.json(Json.array().addAll(services));
                 case text ->
-                    screen.table(Stream.concat(
-                                    Stream.of(List.of("SERVICE", "REGION", "HEALTHY", "TAGS")),
-                                    services.stream()
-                                            .map(each -> List.of(
-                                                    each.path("service").asText(),
-                                                    each.path("region").asText(),
-                                                    each.path("healthy") + "/" + each.path("instances"),
-                                                    joined(each.path("tags")))))
-                            .toList());
+                    screen.table(
+                            "SERVICE REGION HEALTHY TAGS",
+                            services.stream()
+                                    .map(each -> List.of(
+                                            each.path("service").asText(),
+                                            each.path("region").asText(),
+                                            each.path("healthy") + "/" + each.path("instances"),
+                                            joined(each.path("tags")))));
             }
             return ExitCode.OK;
         }
@@ -133,10 +128,6 @@ public final class ServiceCommands {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
 
-        Show(int port) {
-            super(port);
-        }
-
         @Override
         int run(RegistryClient client, List<String> regions) {
             List<JsonNode> entries = regions.stream()
@@ -150,14 +141,12 @@ public final class ServiceCommands {
                 screen.json(Json.array().addAll(entries));
                 return ExitCode.OK;
             }
-            screen.table(Stream.concat(
-                            Stream.of(List.of("ID", "REGION", "NODE", "ADDRESS", "STATUS", "TAGS")),
-                            entries.stream()
-                                    .map(entry -> Stream.concat(
-                                                    describe(entry).stream(),
-                                                    Stream.of(joined(entry.at("/Service/Tags"))))
-                                            .toList()))
-                    .toList());
+            screen.table(
+                    "ID REGION NODE ADDRESS STATUS TAGS",
+                    entries.stream()
+                            .map(entry -> Stream.concat(
+                                            describe(entry).stream(), Stream.of(joined(entry.at("/Service/Tags"))))
+                                    .toList()));
             entries.stream()
                     .flatMap(entry -> entry.path("Checks").valueStream())
                     .filter(check -> !check.path("Status").asText().equals(Health.PASSING.label()))
@@ -180,10 +169,6 @@ public final class ServiceCommands {
     private static final class Register extends ServiceCommand {
         @Mixin
         private InstanceOptions instance = new InstanceOptions();
-
-        Register(int port) {
-            super(port);
-        }
 
         @Override
         int run(RegistryClient client, List<String> regions) throws IOException {
@@ -210,10 +195,6 @@ public final class ServiceCommands {
 
         @Option(names = "--all", description = "Deregisters all instances that match.")
         private boolean all;
-
-        Deregister(int port) {
-            super(port);
-        }
 
         @Override
         int run(RegistryClient client, List<String> regions) {
@@ -253,10 +234,6 @@ public final class ServiceCommands {
 
         @Option(names = "--count", paramLabel = "N", description = "Exits after this many lines.")
         private long count = Long.MAX_VALUE;
-
-        Watch(int port) {
-            super(port);
-        }
 
         @Override
         int run(RegistryClient client, List<String> regions) {

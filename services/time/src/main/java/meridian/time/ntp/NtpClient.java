@@ -11,19 +11,7 @@ import meridian.time.socket.TimeSocket;
 import meridian.time.socket.TimeSockets;
 
 /** NTP client for one blocking request. */
-public final class NtpClient {
-    private final TimeSockets sockets;
-    private final Ticker ticker;
-    private final Randomness randomness;
-    private final Duration timeout;
-
-    public NtpClient(TimeSockets sockets, Ticker ticker, Randomness randomness, Duration timeout) {
-        this.sockets = sockets;
-        this.ticker = ticker;
-        this.randomness = randomness;
-        this.timeout = timeout;
-    }
-
+public record NtpClient(TimeSockets sockets, Ticker ticker, Randomness randomness, Duration timeout) {
     public Reply request(InetSocketAddress server) {
         return request(server, PacketAuthenticator.NONE, Optional.empty());
     }

@@ -16,20 +16,10 @@ import meridian.base.Ticker;
 import meridian.time.TimeConfig;
 
 /** NTS-KE client: gets keys and cookies over TLS from a server authenticated by its certificate (RFC 8915, 4). */
-public final class NtsKeyExchange {
+public record NtsKeyExchange(SSLSocketFactory sockets, Ticker ticker, Duration timeout) {
     private static final String PROTOCOL = "ntske/1";
     private static final String LABEL = "EXPORTER-network-time-security";
     private static final int RESPONSE_MAX = 16_384;
-
-    private final SSLSocketFactory sockets;
-    private final Ticker ticker;
-    private final Duration timeout;
-
-    public NtsKeyExchange(SSLSocketFactory sockets, Ticker ticker, Duration timeout) {
-        this.sockets = sockets;
-        this.ticker = ticker;
-        this.timeout = timeout;
-    }
 
     public NtsGrant with(Address server) throws IOException {
         long deadline = ticker.nanos() + timeout.toNanos();
