@@ -18,17 +18,7 @@ import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 
 /** Lease requests. The client chooses the lease ID, so each request is safe to retry. */
-final class Leases {
-    private final Calls calls;
-
-    Leases(Calls calls) {
-        this.calls = calls;
-    }
-
-    Calls calls() {
-        return calls;
-    }
-
+record Leases(Calls calls) {
     /** Grants a new lease, whose TTL may have started at the time of this call. */
     Lease grant(Duration timeToLive) {
         long number = number();

@@ -10,15 +10,7 @@ import meridian.client.Fence;
 import meridian.client.Session;
 
 /** The queue of an election: that of a lock, with a value in each key. */
-public final class Campaign implements QueuedResource {
-    private final WaitQueue queue;
-    private final Bytes value;
-
-    public Campaign(WaitQueue queue, Bytes value) {
-        this.queue = queue;
-        this.value = value;
-    }
-
+public record Campaign(WaitQueue queue, Bytes value) implements QueuedResource {
     @Override
     public Ticket enter(Session session, Deadline deadline) throws InterruptedException {
         CampaignRequest message = CampaignRequest.newBuilder()

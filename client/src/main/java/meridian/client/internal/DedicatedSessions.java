@@ -20,21 +20,10 @@ import meridian.protocol.DrainPermitsRequest;
 /**
  * Acquires coordination resources, each through a dedicated session. So a waiter can retry on another node and keep its
  * position, and closing the session releases whatever it holds or waits for, even after an unknown outcome.
+ *
+ * @param sessions opens a new one each time
  */
-public final class DedicatedSessions {
-    private final Calls calls;
-    private final Supplier<Session> sessions;
-
-    /** @param sessions opens a new one each time */
-    public DedicatedSessions(Calls calls, Supplier<Session> sessions) {
-        this.calls = calls;
-        this.sessions = sessions;
-    }
-
-    public Calls calls() {
-        return calls;
-    }
-
+public record DedicatedSessions(Calls calls, Supplier<Session> sessions) {
     /** An acquired resource. Its session ends with it. */
     public record Won(Ticket ticket, int permits) {}
 

@@ -13,29 +13,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Acquires a resource for this client's threads, one at a time, each with its own ticket. A thread that gives up leaves
  * nothing in the queue, and the next one does not start before that is certain.
+ *
+ * @param key identifies the resource within the client: its name and its session's owner
  */
-public final class LocalQueueAcquire implements AcquireStrategy {
-    private final Calls calls;
-    private final LocalQueues turns;
-    private final Object key;
-    private final QueuedResource resource;
-    private final Supplier<Session> session;
-
-    /** @param key identifies the resource within the client: its name and its session's owner */
-    public LocalQueueAcquire(
-            Calls calls, LocalQueues turns, Object key, QueuedResource resource, Supplier<Session> session) {
-        this.calls = calls;
-        this.turns = turns;
-        this.key = key;
-        this.resource = resource;
-        this.session = session;
-    }
-
-    @Override
-    public Calls calls() {
-        return calls;
-    }
-
+public record LocalQueueAcquire(
+        Calls calls, LocalQueues turns, Object key, QueuedResource resource, Supplier<Session> session)
+        implements AcquireStrategy {
     @Override
     public Optional<ReentrantHold> heldBy(Thread thread) {
         LocalQueue turn = turns.enter(key);

@@ -1,7 +1,6 @@
 package meridian.client.internal;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +12,6 @@ final class Login {
     private final Credentials credentials;
     private final BiFunction<String, String, CompletableFuture<String>> authenticate;
 
-    private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CompletableFuture<String> token;
 
     /** @param authenticate gets a token for user and password, {@link #NO_TOKEN} if there is no need for one */
@@ -32,20 +30,14 @@ final class Login {
     }
 
     private CompletableFuture<String> token(String user, String password) {
-        CompletableFuture<String> known;
-        lock.lock();
-        try {
-            known = token;
-            if (known == null || known.isCompletedExceptionally()) {
-                known = new CompletableFuture<>();
-                token = known;
-            } else {
-                return known;
+        CompletableFuture<String> fresh;
+        synchronized (this) {
+            if (token != null && !token.isCompletedExceptionally()) {
+                return token;
             }
-        } finally {
-            lock.unlock();
+            fresh = new CompletableFuture<>();
+            token = fresh;
         }
-        CompletableFuture<String> fresh = known;
         authenticate.apply(user, password).whenComplete((got, error) -> {
             if (error != null) {
                 fresh.completeExceptionally(error);
@@ -57,19 +49,13 @@ final class Login {
     }
 
     /** The token was rejected. True if another login may give a valid one. */
-    boolean forget(String refused) {
+    synchronized boolean forget(String refused) {
         if (!(credentials instanceof Credentials.Password)) {
             return false;
         }
-        lock.lock();
-        try {
-            CompletableFuture<String> known = token;
-            if (known != null && known.isDone() && refused.equals(known.getNow(refused))) {
-                token = null;
-            }
-            return true;
-        } finally {
-            lock.unlock();
+        if (token != null && token.isDone() && refused.equals(token.getNow(refused))) {
+            token = null;
         }
+        return true;
     }
 }

@@ -24,23 +24,7 @@ import meridian.client.Transaction;
  * The queue of a name in etcd's layout: each contender has the key {@code name/<its lease>}, and the oldest one holds.
  * A session has only one key there, so a retry after a failure keeps its position.
  */
-public final class WaitQueue implements QueuedResource {
-    private final Calls calls;
-    private final Bytes name;
-
-    public WaitQueue(Calls calls, Bytes name) {
-        this.calls = calls;
-        this.name = name;
-    }
-
-    Calls calls() {
-        return calls;
-    }
-
-    Bytes name() {
-        return name;
-    }
-
+public record WaitQueue(Calls calls, Bytes name) implements QueuedResource {
     /** Returns the keys of all holders and waiters. */
     static KeyRange keys(Bytes name) {
         return KeyRange.prefix(Bytes.of(name.wire().concat(ByteString.copyFromUtf8("/"))));
