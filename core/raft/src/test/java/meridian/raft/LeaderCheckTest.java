@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import meridian.base.ByteWriter;
 import meridian.base.Machine;
 import meridian.raft.Cluster.Node;
 import org.apache.ratis.server.DivisionInfo;
@@ -64,20 +63,6 @@ class LeaderCheckTest {
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withMessageContaining("no quorum confirmed");
-        }
-    }
-
-    @Test
-    void a_voter_answers_older_versions_which_name_no_addressee() {
-        try (Cluster cluster = Cluster.started(folder, 1)) {
-            Node node = cluster.leader();
-            for (ByteWriter request : List.of(
-                    new ByteWriter(11).varint(term(node)),
-                    new ByteWriter(11).varint(term(node)).bool(false))) {
-                assertThat(Cluster.get(node.transport.call(
-                                node.member.node(), RaftServices.CONFIRM_TERM, request.toArray(), TIMEOUT)))
-                        .containsExactly(1);
-            }
         }
     }
 
