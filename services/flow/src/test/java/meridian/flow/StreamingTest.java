@@ -216,4 +216,25 @@ class StreamingTest {
             commands.disableAccessControl();
         }
     }
+
+    @Test
+    void small_files_close_windows_beside_an_idle_topic() {
+        flow.topics("quiet", "counts");
+        commands.done("files mb s3://visits");
+        flow.run("""
+            name: visits
+            checkpoint: 1s
+            sources:
+              stored: {files: "s3://visits/in", format: json, every: 1s, columns: {seen: timestamp}, time: {column: seen, idle: 1h}}
+              live: {topic: quiet, columns: {seen: timestamp}, time: {column: seen, idle: 1s}}
+            steps:
+              visits: SELECT seen FROM stored UNION ALL SELECT seen FROM live
+              counts: SELECT COUNT(*) AS n FROM TUMBLE(TABLE visits, DESCRIPTOR(seen), INTERVAL '1' MINUTE) GROUP BY window_start, window_end
+            sinks: {counts: {from: counts, topic: counts}}
+            """);
+        commands.done(
+                "files cp " + flow.file("{\"seen\":1}\n{\"seen\":2}\n{\"seen\":70000}\n") + " s3://visits/in/1.json");
+
+        assertThat(flow.awaitMessages("counts", 1)).containsExactly("{'n':2}");
+    }
 }

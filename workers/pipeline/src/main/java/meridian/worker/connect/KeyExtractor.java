@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.base.Timestamp;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
 import meridian.worker.common.NodeClient;
@@ -24,9 +25,9 @@ record KeyExtractor(String name, Source source, NodeClient node) implements Extr
             }
             revision = page.isNextLarge() ? copyPages(staging, page.revision() + 1, false) : page.revision();
             staging.commit(Long.toString(revision));
-            if (page.changes().isEmpty() && !page.isNextLarge()) {
-                staging.caughtUp(requested);
-            }
+            // A revision is a timestamp.
+            staging.caughtUp(
+                    page.changes().isEmpty() && !page.isNextLarge() ? requested : new Timestamp(revision).unixMillis());
         }
     }
 

@@ -11,8 +11,13 @@ import java.util.TreeMap;
 final class PartitionProgress {
     private static final int ENDS_MAX = 1_000;
 
-    /** The last time at which the partition had each end offset that the job has not passed. */
-    private final NavigableMap<Long, Long> ends = new TreeMap<>();
+    /** @param complete the partition had all the source's records from before this time */
+    private record Sample(long time, long complete) {}
+
+    private final long idleMillis;
+
+    /** The last observation of each end offset that the job has not passed. */
+    private final NavigableMap<Long, Sample> ends = new TreeMap<>();
 
     /** The times of the observations just before the last two commits. */
     private final Deque<Long> commits = new ArrayDeque<>();
@@ -23,22 +28,38 @@ final class PartitionProgress {
     /** The job has read a record, or has started, after this time. */
     private long readAfter;
 
+    /**
+     * Whether it may have been idle since it last kept up. Flink ignores a partition that becomes active again until its watermark has reached
+     * that of the others, so only {@link #caughtUp} protects its backlog.
+     */
+    private boolean waking;
+
+    /** When the first commit after being idle was seen, or 0. */
+    private long woke;
+
     private long committed = -1;
     private long observed;
     private long advanced;
 
-    PartitionProgress(long started) {
+    PartitionProgress(long started, Duration idle) {
+        // A quarter is left for the difference between the clocks of the worker and the job.
+        idleMillis = idle.toMillis() * 3 / 4;
         readAfter = started;
         observed = started;
         advanced = started;
     }
 
     /** @param offset what the job has committed at its last checkpoint, or -1 */
-    synchronized void observe(long now, long offset, long end) {
+    synchronized void observe(long now, long complete, long offset, long end) {
         if (offset > committed) {
+            woke = woke == 0 ? now : woke;
+            waking &= caughtUp < woke;
             // The last record that the job has read did not exist while the partition was shorter.
-            Map<Long, Long> passed = ends.headMap(offset);
-            passed.values().forEach(time -> readAfter = Math.max(readAfter, time));
+            Map<Long, Sample> passed = ends.headMap(offset);
+            for (Sample sample : passed.values()) {
+                readAfter = Math.max(readAfter, sample.time);
+                caughtUp = Math.max(caughtUp, sample.complete);
+            }
             passed.clear();
             // Within a backlog: it was read after the previous checkpoint began, which was after the commit before
             // that.
@@ -50,7 +71,7 @@ final class PartitionProgress {
             advanced = now;
         }
         if (ends.size() < ENDS_MAX) {
-            ends.put(end, now);
+            ends.put(end, new Sample(now, complete));
         }
         observed = now;
     }
@@ -60,11 +81,14 @@ final class PartitionProgress {
             caughtUp = asOf;
             advanced = observed;
         }
+        if (caughtUp > readAfter + idleMillis) {
+            waking = true;
+            woke = 0;
+        }
     }
 
-    /** A quarter of the idle time is left for the difference between the clocks of the worker and the job. */
-    synchronized long horizon(Duration idle) {
-        return Math.max(caughtUp, readAfter + idle.toMillis() * 3 / 4);
+    synchronized long horizon() {
+        return waking ? caughtUp : Math.max(caughtUp, readAfter + idleMillis);
     }
 
     /** Returns when the partition was last seen to deliver records or to have none waiting. */

@@ -75,6 +75,10 @@ final class SourceWatch {
         repeat(() -> publish(name.isPresent(), pause.plus(checkpoint).plus(REPORTED)));
     }
 
+    private PartitionProgress progressSince(long millis) {
+        return new PartitionProgress(millis, source.time().orElseThrow().idle());
+    }
+
     private void repeat(ThrowingRunnable<Exception> work) {
         Thread.ofPlatform().name("watch " + part).daemon().start(() -> {
             while (true) {
@@ -92,17 +96,16 @@ final class SourceWatch {
     }
 
     private void publish(boolean hasTopic, Duration reportedAfter) throws IOException, InterruptedException {
-        Duration idle = source.time().orElseThrow().idle();
+
         Horizon published = Horizon.UNKNOWN;
         while (true) {
             long now = Machine.clock().unixMillis();
-            List<PartitionProgress> all =
-                    hasTopic ? List.copyOf(partitions.values()) : List.of(new PartitionProgress(now));
+            List<PartitionProgress> all = hasTopic ? List.copyOf(partitions.values()) : List.of(progressSince(now));
             Duration stall = Duration.ofMillis(now
                     - all.stream().mapToLong(PartitionProgress::advanced).min().orElse(started));
             listener.set(part, Progress.STALLED, stall.compareTo(reportedAfter) < 0 ? 0 : stall.toSeconds());
             long horizon =
-                    all.stream().mapToLong(each -> each.horizon(idle)).min().orElse(0);
+                    all.stream().mapToLong(PartitionProgress::horizon).min().orElse(0);
             if (horizon > published.unixMillis() && published.unixMillis() < now + RENEWAL.toMillis()) {
                 published = new Horizon(horizon, all.size());
                 published.write(object);
@@ -120,7 +123,7 @@ final class SourceWatch {
         committed.clear();
         try (KafkaConsumer<byte[], byte[]> consumer = kafka.consumer(name);
                 Admin admin = kafka.admin()) {
-            consumer.assignment().forEach(each -> partitions.putIfAbsent(each, new PartitionProgress(started)));
+            consumer.assignment().forEach(each -> partitions.putIfAbsent(each, progressSince(started)));
             while (consumer.partitionsFor(name).size() == consumer.assignment().size()) {
                 long now = Machine.clock().unixMillis();
                 long asOf = source.input() instanceof Input.Staged ? extracted : now;
@@ -135,7 +138,7 @@ final class SourceWatch {
                 ends.forEach((partition, end) -> {
                     PartitionProgress progress = Objects.requireNonNull(partitions.get(partition));
                     follow(consumer, partition, offsets.get(partition));
-                    progress.observe(now, committed.getOrDefault(partition, -1L), end.offset());
+                    progress.observe(now, asOf, committed.getOrDefault(partition, -1L), end.offset());
                     if (!consumer.paused().contains(partition) && consumer.position(partition) >= end.offset()) {
                         progress.caughtUp(asOf);
                     }

@@ -292,13 +292,17 @@ public final class Compiler {
         String id = job.stateId("position of " + part + " in " + source.input().describe(), source.isBounded());
         if (source.input() instanceof Input.Files(Location location)) {
             Format format = source.format().orElseThrow();
+            var files = new ObjectSource(object -> ObjectReader.open(format, parser, object), parser.producedType())
+                    .of(location.toString(), source.every());
+            if (source.isBounded() || source.time().isEmpty()) {
+                return job.streams.fromSource(files, watermarks, part).uid(id);
+            }
+            // Within the source each file has its own generator, which is dropped with its waiting watermarks.
             return job.streams
-                    .fromSource(
-                            new ObjectSource(object -> ObjectReader.open(format, parser, object), parser.producedType())
-                                    .of(location.toString(), source.every()),
-                            watermarks,
-                            part)
-                    .uid(id);
+                    .fromSource(files, WatermarkStrategy.noWatermarks(), part)
+                    .uid(id)
+                    .assignTimestampsAndWatermarks(watermarks)
+                    .uid("watermarks of " + part);
         }
         KafkaSourceBuilder<RowData> topic = TopicSource.builder(
                         names.topic(name, source.input()).orElseThrow(),
