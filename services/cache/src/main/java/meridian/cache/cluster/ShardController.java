@@ -157,7 +157,7 @@ final class ShardController {
             }
             boolean awaitsSnapshots = map.version() == 0
                     && layout.warmStart().isPositive()
-                    && alive.size() < members.size()
+                    && reports.values().stream().mapToInt(Map::size).sum() < members.size()
                     && isWithin(WARM_START_MAX, leadsSince);
             if (awaitsSnapshots || (!mayServe.isEmpty() && isWithin(INTRODUCTION, leadsSince))) {
                 LOG.debug("Waiting for a newer shard map or snapshot: only {} have reported", alive.keySet());
