@@ -1,7 +1,7 @@
 package meridian.registry.dns;
 
 import java.net.InetAddress;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import meridian.base.AddressBlock;
 import meridian.base.Randomness;
 import meridian.base.Rate;
@@ -14,7 +14,9 @@ final class ResponseRateLimit {
 
     private final Ticker ticker;
     private final RateLimiter limiter;
-    private final AtomicInteger limited = new AtomicInteger();
+
+    /** Counts the limited responses by network, so that each network gets every second one truncated. */
+    private final AtomicIntegerArray limited = new AtomicIntegerArray(NETWORKS_MAX);
 
     enum Verdict {
         RESPOND,
@@ -34,6 +36,8 @@ final class ResponseRateLimit {
         if (limiter.take(network, ticker.nanos()) == 0) {
             return Verdict.RESPOND;
         }
-        return limited.incrementAndGet() % 2 == 0 ? Verdict.TRUNCATE : Verdict.DROP;
+        return limited.incrementAndGet(Math.floorMod(Long.hashCode(network), NETWORKS_MAX)) % 2 == 0
+                ? Verdict.TRUNCATE
+                : Verdict.DROP;
     }
 }
