@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Lets a Raft leader serve linearizable reads without asking other members. Each member of a group has one instance, for its roles as voter
  * and as leader. Leases are off unless a space enables them (decision 56).
  *
- * <p>A leader may read from its commit index only if no later leader exists. Without a lease, {@link LeaderCheck} asks a majority to confirm
+ * <p>A leader may read from its commit index only if no later leader exists and it has committed an entry of its own term.
+ * Without a lease, {@link LeaderCheck} asks a majority to confirm
  * that after each read arrives. With leases, the same round also rules out a later leader for a short time to come:
  *
  * <ol>

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li><b>An acknowledged entry is on the follower's disk.</b> Ratis acknowledges a resent entry that it has only in memory, so a power
- *       loss could lose a committed write. {@link DurableAppends} holds each reply until all earlier appends are written, and then
+ *       loss could lose a committed write. {@link DurableAppends} holds the reply to entries until all earlier appends are written, and then
  *       checks it against the flushed index.
  *   <li><b>A follower acknowledges only in the term of the append.</b> While an entry waits for the disk, the follower may vote for a
  *       leader that lacks it. {@link DurableAppends} compares the terms under the monitor. If this check or the previous one fails, the
@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *       promoted member that it is initializing, which can keep it out of elections: see {@link #clearInitializing}.
  *   <li><b>Voter to learner.</b> Ratis leaves a demoted voter a follower, and shuts it down at its next election. {@link Demotion}
  *       pauses its elections, and removes the order to shut down from the replies to a member that has missed its demotion.
- *   <li><b>Candidate to follower.</b> An append waits for the election to end, which waits for votes that the same event loop must
+ *   <li><b>Candidate or leader to follower.</b> An append waits for the election to end, which waits for votes that the same event loop must
  *       deliver. {@link DurableAppends#take} moves such an append to another thread.
  *   <li><b>Snapshots.</b> A follower that has fetched a snapshot accepts no entries until the leader repeats its notification, which a
  *       new leader may never do. {@link SnapshotNotices} repeats it locally. Installing it while the log is being written would close

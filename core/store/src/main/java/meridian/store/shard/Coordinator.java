@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  *       Its vote has the results of its comparisons and of every check that could refuse the part.
  *   <li><b>Decide</b>, in the anchor, once all have voted. It combines the votes with its own comparisons to choose the branches, chooses
  *       the revision, executes its part, and records that <i>decision</i>. <b>This entry is the commit point.</b> The anchor takes no locks.
+ *       It must still find its keys unlocked, and refuses if a check of the chosen branch fails.
  *       A false comparison is no abort: the transaction commits its other branch.
  *   <li><b>Resolve</b>, in each participant. It executes the stored part at the decided revision, or discards it after an abort, and
  *       unlocks. The client of a write waits only for the participants whose results it needs. That is safe, because readers wait for the
@@ -73,7 +74,8 @@ import org.slf4j.LoggerFactory;
  *
  * A request's <i>age</i> is the time of its first attempt. If it meets only younger holders, it keeps its other locks and repeats the
  * command. Otherwise it aborts, and {@link Call} starts a new attempt with the same age. This rule, wait-die, prevents deadlocks. A refused
- * request also leaves a <i>claim</i> on the keys, which keeps younger ones from locking them, so that it does not starve.
+ * request also leaves a <i>claim</i> on the keys, which keeps younger ones from locking them, so that it does not starve. A claim
+ * expires unless it is renewed.
  *
  * <h2>Failures</h2>
  *
@@ -84,6 +86,8 @@ import org.slf4j.LoggerFactory;
  *       and resolves as it answers. An anchor without a decision raises its <i>fence</i> to the attempt's time, and from then on refuses
  *       each Decide whose time is not later. That one number replaces all records of aborts; other attempts that it hits are retried.
  *       Recovery on the anchor's leader resolves and forgets the decisions that are left.
+ *   <li><b>A command arrives late:</b> a Prepare after its abort leaves a lock, which Recovery removes. A Recover after Forget answers
+ *       "abort", which is harmless because no lock is left.
  *   <li><b>The anchor has no majority:</b> the keys stay locked until it has one.
  *   <li><b>A clock or a timeout is wrong:</b> attempts are aborted needlessly, or have the wrong priority. Safety depends on neither.
  * </ul>

@@ -31,11 +31,11 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li><b>Starting.</b> The node has replayed its file. It refuses all messages until it has read the epoch from the
- *       store, because it does not remember which epochs it has promised to refuse.
+ *       store, because it does not remember which epochs it has promised to refuse. It still notes their epochs.
  *   <li><b>Replica.</b> It applies and logs the batches of the highest epoch that it has seen.
  *   <li><b>Candidate</b> ({@link Election}). The map names this node. It increments the epoch in the store, and
  *       <em>fences</em> the voters: each reports its last {@link Position} (epoch and index), and from then on refuses
- *       lower epochs. The candidate wins if the voters that answered include one of every majority, and none is ahead
+ *       lower epochs. The candidate wins if the voters that answered with data include one of every majority, and none is ahead
  *       of it. If one is ahead, the candidate reports that, and the map nominates the node with the newest copy.
  *   <li><b>Primary</b> ({@link Primary}). It logs an empty batch in its epoch, and serves clients once that is
  *       committed. It stops serving while no majority is in sync.

@@ -46,10 +46,11 @@ import meridian.cluster.Survival;
  * <h2>Invariants</h2>
  *
  * <ul>
- *   <li>Each acknowledged commit is on a recorded quorum, which covers every quorum that a primary may still use.
+ *   <li>Each acknowledged commit is on a recorded quorum, which covers every quorum that a primary may still use. One quorum covers another
+ *       if it has all its voters and needs no more of them.
  *   <li>An epoch has at most one primary, which was fenced when it was elected, and is promoted at most once.
  *   <li>A node never acts on an earlier epoch than it has reported. A server dies with its node, and starts only as a standby and after a
- *       linearizable read of the topology.
+ *       linearizable read of the topology. So a stopped primary restarts as a standby to report its position.
  * </ul>
  *
  * <h2>Failures</h2>
