@@ -35,7 +35,7 @@ public final class AccessCodec {
     private static final int REVOKE_TOKEN = 13;
     private static final int REVOKE_OTHER_PERMISSION = 14;
 
-    /** Indexed by code; the first three are known to all versions, which had only key permissions. */
+    /** The index of an action is its code. */
     private static final List<Permission.Action> ACTIONS = List.of(
             Permission.Action.READ, Permission.Action.WRITE, Permission.Action.READ_WRITE, Permission.Action.ADMIN);
 

@@ -137,7 +137,7 @@ public record State(
         return decode(row, Bytes.EMPTY);
     }
 
-    private static State decode(byte[] row, Bytes catalogue) {
+    static State decode(byte[] row, Bytes catalogue) {
         ByteReader reader = new ByteReader(row);
         int version = reader.u8();
         if (version != VERSION) {
