@@ -323,7 +323,7 @@ public final class ConfigFile implements Fields {
                 return value;
             }
         } catch (NoSuchElementException missing) {
-            report(Problem.at(line(node.getStartMark()), within(name), missing.getMessage()));
+            report(Problem.at(line(node.getStartMark()), within(name), String.valueOf(missing.getMessage())));
             return kind.parser().apply(kind.example());
         } catch (RuntimeException _) {
             // Libraries refuse a value with any exception. The expected format is more helpful than their error.
