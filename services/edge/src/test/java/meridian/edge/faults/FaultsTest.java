@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("node")
 @ExtendWith(NoLeaks.class)
+@Isolated
 class FaultsTest {
     private static final Duration LENGTH = Duration.ofSeconds(Integer.getInteger("edge.faults.seconds", 5));
     private static final long SEED = Long.getLong("edge.faults.seed", 1);

@@ -10,9 +10,11 @@ import java.util.List;
 import meridian.edge.Gateway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Many requests on one connection to an origin, which is another gateway here. */
 @Tag("node")
+@Isolated
 class OriginStreamsTest {
     private static final int MANY = 300;
     private static final byte[] GET =
