@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What earlier versions have stored or sent must stay readable. The samples are in the resource folder {@code formats}. */
+/** Checks that the data and messages of earlier versions stay readable. The samples are in the resource folder {@code formats}. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredFormatsTest {
     private static final Set<Class<?>> NEVER_ENCODED = Set.of(Caller.Node.class, Caller.Owner.class);

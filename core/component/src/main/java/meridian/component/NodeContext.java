@@ -14,7 +14,7 @@ import meridian.server.Watchdog;
 import meridian.store.GroupControl;
 import meridian.store.Store;
 
-/** What a node provides to one of its components. What components provide to each other is in {@link #services}. */
+/** Gives a component access to the parts of its node. Components reach each other through {@link #services}. */
 public interface NodeContext {
     NodeLocality locality();
 
