@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.WatchGrpc;
 import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -30,6 +31,9 @@ import picocli.CommandLine.Option;
             "  meridian kv watch users/ --prefix --events 1      exit after one change"
         })
 final class WatchCommand extends ClusterCommand implements Callable<Integer> {
+    /** In etcd's protocol, a watch whose history has been compacted ends with one of these reasons. */
+    private static final Set<String> COMPACTED = Set.of("", "etcdserver: mvcc: required revision has been compacted");
+
     @Mixin
     private KeySelection selection = new KeySelection();
 
@@ -114,8 +118,7 @@ final class WatchCommand extends ClusterCommand implements Callable<Integer> {
         }
 
         private String reason(WatchResponse response) {
-            return response.getCompactRevision() > 0
-                            && !response.getCancelReason().startsWith("meridian: ")
+            return response.getCompactRevision() > 0 && COMPACTED.contains(response.getCancelReason())
                     ? "The history before revision " + response.getCompactRevision()
                             + " has been compacted: start there."
                     : "The node canceled the watch: " + response.getCancelReason();

@@ -117,6 +117,10 @@ record StatusPage(
                 .put("data", config.node().data().toString());
         ArrayNode alarms = page.putArray("alarms");
         now.alarms().forEach(alarm -> alarms.add(alarm.kind() + " on " + alarm.node()));
+        ArrayNode corrupt = page.putArray("corruptNodes");
+        now.alarms().stream()
+                .filter(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)
+                .forEach(alarm -> corrupt.add(alarm.node().toString()));
         config.openPorts().forEach(page.putArray("openPorts")::add);
         certificate
                 .get()

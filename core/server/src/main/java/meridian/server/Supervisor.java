@@ -6,7 +6,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import meridian.base.Backoff;
 import meridian.base.Environment;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +26,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Supervisor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
-    private static final List<String> DIE_WITH_PARENT = List.of("setpriv", "--pdeathsig", "KILL");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
     private static final long LAST_LINES_MILLIS = 200;
 
@@ -69,11 +66,10 @@ public final class Supervisor implements AutoCloseable {
         /** Returns the command line for the next start. It may wait until the program can be started. */
         List<String> command() throws InterruptedException;
 
-        /** A program that overrides this must itself ensure that the process exits with the node. */
+        /** A program that overrides this must use {@link ChildCommand} itself. */
         default ProcessBuilder builder(List<String> command) throws InterruptedException {
-            List<String> line = new ArrayList<>(canDieWithParent() ? DIE_WITH_PARENT : List.of());
-            line.addAll(command);
-            return new ProcessBuilder(line);
+            return new ProcessBuilder(
+                    ChildCommand.canSignal() ? ChildCommand.signalled("KILL", Optional.empty(), command) : command);
         }
 
         /** Returns when the process is ready. Its standard input and output belong to the program. */
@@ -228,20 +224,6 @@ public final class Supervisor implements AutoCloseable {
         } catch (InterruptedException _) {
             awaitExit(process, timeout);
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** The {@code setpriv} of BusyBox lacks the option. */
-    private static boolean canDieWithParent() throws InterruptedException {
-        try {
-            return new ProcessBuilder(Stream.concat(DIE_WITH_PARENT.stream(), Stream.of("true"))
-                                    .toList())
-                            .redirectError(ProcessBuilder.Redirect.DISCARD)
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException _) {
-            return false;
         }
     }
 

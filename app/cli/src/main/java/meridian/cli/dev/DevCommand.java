@@ -2,7 +2,6 @@ package meridian.cli.dev;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import meridian.base.Machine;
 import meridian.cli.ConfigProblems;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
+import meridian.cli.local.NodeFile;
 import meridian.cli.local.OwnerSecret;
 import meridian.command.BaseCommand;
 import meridian.command.Failure;
@@ -356,7 +356,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private String configuration(DevPlan plan) throws IOException {
-        ObjectMapper yaml = new YAMLMapper();
+        ObjectMapper yaml = NodeFile.YAML;
         ObjectNode file = plan.configuration(components);
         application().filter(_ -> !plan.admin().isWildcard()).ifPresent(each -> each.configure(file));
         if (config != null

@@ -1,7 +1,6 @@
 package meridian.cli.join;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -13,6 +12,7 @@ import meridian.cli.ConfigFile;
 import meridian.cli.certificate.Authority;
 import meridian.cli.certificate.Certificates;
 import meridian.cli.local.Installation;
+import meridian.cli.local.NodeFile;
 import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -94,7 +94,7 @@ public final class JoinCommand extends BaseCommand implements Callable<Integer> 
         Stream<Path> encryption = config.encryption().stream()
                 .flatMap(keys -> Stream.concat(keys.masterKeys().file().stream(), Stream.of(keys.keyring())));
         List<Path> missing = Stream.concat(
-                        encryption, paths(new YAMLMapper().readTree(config.text()), ConfigGuide.schema(components)))
+                        encryption, paths(NodeFile.YAML.readTree(config.text()), ConfigGuide.schema(components)))
                 .filter(path -> !created.contains(path) && !disk.exists(path))
                 .distinct()
                 .toList();

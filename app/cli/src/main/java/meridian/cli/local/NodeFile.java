@@ -2,7 +2,6 @@ package meridian.cli.local;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
@@ -21,10 +20,12 @@ import meridian.component.PortSpec;
 
 /** The configuration file that {@code up} writes for a node: the operator's settings plus per-node values. */
 public record NodeFile(String id, String yaml) {
-    private static final ObjectMapper YAML = YAMLMapper.builder()
+    /** Reads and writes the configuration files that commands create. */
+    public static final YAMLMapper YAML = YAMLMapper.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
             .build();
+
     private static final int PORTS_OF_NODE = 3;
     private static final int BLOCK_DISTANCE = ClusterPlan.PORT_SPAN - ClusterPlan.PORT_STEP;
     private static final String HEADER = "# Written by `meridian up`; give it settings of your own with --config.\n";

@@ -125,26 +125,32 @@ final class Problems {
     }
 
     private static Stream<Problem> alarms(ClusterView view) {
-        return view.self().facts().path("alarms").valueStream().map(alarm -> {
-            String text = alarm.asText();
-            String node = text.substring(text.lastIndexOf(' ') + 1);
-            return text.startsWith("CORRUPT")
-                    ? critical(
-                                    "keys",
-                                    "The data of " + node + " differ from those of the others",
-                                    "Writes are blocked until this is fixed: resync " + node
-                                            + " from the other nodes, then clear the alarm with meridian alarm --clear.",
-                                    "keys")
-                            .with(
-                                    "meridian up --rejoin " + node,
-                                    "on its machine; deletes its data and resyncs from the other nodes")
-                    : critical(
-                                    "keys",
-                                    "The store is full, so writes are refused",
-                                    "Only deletions are accepted. Compact old history with meridian compact, free the space with meridian defrag, then clear the alarm:",
-                                    "keys")
-                            .with("meridian alarm --clear", "on any node, once space is free");
-        });
+        JsonNode corrupt = view.self().facts().path("corruptNodes");
+        boolean isFull = view.self().facts().path("alarms").size() > corrupt.size();
+        return Stream.concat(
+                corrupt.valueStream().map(node -> corrupt(node.asText())),
+                isFull ? Stream.of(storeFull()) : Stream.empty());
+    }
+
+    private static Problem corrupt(String node) {
+        return critical(
+                        "keys",
+                        "The data of " + node + " differ from those of the others",
+                        "Writes are blocked until this is fixed: resync " + node
+                                + " from the other nodes, then clear the alarm with meridian alarm --clear.",
+                        "keys")
+                .with(
+                        "meridian up --rejoin " + node,
+                        "on its machine; deletes its data and resyncs from the other nodes");
+    }
+
+    private static Problem storeFull() {
+        return critical(
+                        "keys",
+                        "The store is full, so writes are refused",
+                        "Only deletions are accepted. Compact old history with meridian compact, free the space with meridian defrag, then clear the alarm:",
+                        "keys")
+                .with("meridian alarm --clear", "on any node, once space is free");
     }
 
     private static Stream<Problem> nodesDown(ClusterView view) {

@@ -214,6 +214,7 @@ class ProblemsTest {
         assertThat(outlook().title()).isEqualTo("The store is full, so writes are refused.");
 
         all("alarms", "[\"CORRUPT on n2\"]");
+        all("corruptNodes", "[\"n2\"]");
         assertThat(problems().getFirst().remedy().orElseThrow().command()).isEqualTo("meridian up --rejoin n2");
     }
 

@@ -19,7 +19,7 @@ public final class Checks {
         try {
             check.run();
         } catch (IllegalArgumentException e) {
-            problems.add(String.valueOf(e.getMessage()));
+            problems.addAll(problemsOf(e));
         }
         return this;
     }
@@ -27,7 +27,23 @@ public final class Checks {
     /** @throws IllegalArgumentException with all problems */
     public void done() {
         if (!problems.isEmpty()) {
-            throw new IllegalArgumentException(String.join("; ", problems));
+            throw new Violations(problems);
+        }
+    }
+
+    /** Returns the separate problems of a failed check. */
+    static List<String> problemsOf(IllegalArgumentException failure) {
+        return failure instanceof Violations all ? all.problems : List.of(String.valueOf(failure.getMessage()));
+    }
+
+    private static final class Violations extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private final transient List<String> problems;
+
+        Violations(List<String> problems) {
+            super(String.join("; ", problems));
+            this.problems = List.copyOf(problems);
         }
     }
 }

@@ -206,7 +206,7 @@ public final class ConfigFile implements Fields {
             return value;
         } catch (IllegalArgumentException e) {
             if (problems.size() == before) {
-                for (String problem : String.valueOf(e.getMessage()).split("; ", -1)) {
+                for (String problem : Checks.problemsOf(e)) {
                     report(new Problem(begin, where, problem.startsWith(where) ? problem : where + ": " + problem));
                 }
             }

@@ -7,11 +7,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.server.ChildCommand;
 import meridian.server.Tasks;
 
 /**
@@ -24,15 +26,16 @@ public final class Shell {
 
     static final String PATH = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
 
-    /** SIGQUIT is an immediate shutdown. When memory runs out, the kernel is to kill PostgreSQL and not the node. */
+    /** When memory runs out, the kernel is to kill PostgreSQL and not the node. */
     private static final String WRAPPER = """
-            exec 9<"$1"; user=$2; shift 2
+            exec 9<"$1"; shift
             cd /; umask 077
             { echo 500 >/proc/self/oom_score_adj; } 2>/dev/null
-            set -- --pdeathsig QUIT setsid sh -ec "$@"
-            [ "$(id -u)" != 0 ] || set -- --reuid "$user" --regid "$(id -g "$user")" --init-groups "$@"
-            exec setpriv "$@"
+            exec "$@"
             """;
+
+    /** Only root can change the user. */
+    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
     private static final int ERROR_LINES = 3;
 
@@ -57,7 +60,11 @@ public final class Shell {
     }
 
     ProcessBuilder builder(String script, String... arguments) {
-        ProcessBuilder builder = command(WRAPPER, folder.toString(), user, script, "sh");
+        ProcessBuilder builder = command(WRAPPER, folder.toString());
+        // SIGQUIT is an immediate shutdown.
+        builder.command()
+                .addAll(ChildCommand.signalled(
+                        "QUIT", Optional.of(user).filter(_ -> IS_ROOT), List.of("setsid", "sh", "-ec", script, "sh")));
         builder.command().addAll(List.of(arguments));
         builder.environment().clear();
         builder.environment()
