@@ -3,6 +3,7 @@ package meridian.cli.join;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.etcd.jetcd.api.Member;
 import java.io.IOException;
@@ -10,13 +11,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import meridian.base.Address;
-import meridian.cli.local.NodeFile;
 import meridian.command.Failure;
 import meridian.node.NodeConfig;
 import meridian.server.PortConfig;
 
 /** Derives a new node's configuration from that of an existing one, which has peer TLS. */
 record NewNode(NodeConfig template, String id, String host, String region, String zone) {
+    private static final YAMLMapper YAML = new YAMLMapper();
 
     Address peer() {
         return new Address(host, template.peer().port().listen().port());
@@ -29,7 +30,7 @@ record NewNode(NodeConfig template, String id, String host, String region, Strin
     /** @param authorities the names of the CA files that the node gets */
     String configuration(List<Member> members, Set<String> authorities) throws IOException {
         refuseAliases();
-        ObjectNode file = (ObjectNode) NodeFile.YAML.readTree(template.text());
+        ObjectNode file = (ObjectNode) YAML.readTree(template.text());
         file.withObjectProperty("node").put("id", id).put("region", region).put("zone", zone);
         replaceCertificates(file, authorities);
         for (JsonNode section : file) {
@@ -46,12 +47,12 @@ record NewNode(NodeConfig template, String id, String host, String region, Strin
                         Address.parse(member.getPeerURLs(0).replaceFirst("^\\w+://", "")),
                         member.getClientURLs(0))));
         cluster.set("self", member(id, peer(), url(template.client(), host)));
-        return NodeFile.YAML.writeValueAsString(file);
+        return YAML.writeValueAsString(file);
     }
 
     /** Jackson would replace an alias with its name. */
     private void refuseAliases() throws IOException {
-        try (YAMLParser parser = NodeFile.YAML.getFactory().createParser(template.text())) {
+        try (YAMLParser parser = YAML.getFactory().createParser(template.text())) {
             while (parser.nextToken() != null) {
                 if (parser.isCurrentAlias()) {
                     throw new Failure(
@@ -99,8 +100,7 @@ record NewNode(NodeConfig template, String id, String host, String region, Strin
     }
 
     private ObjectNode member(String name, Address peer, String client) {
-        return NodeFile.YAML
-                .createObjectNode()
+        return YAML.createObjectNode()
                 .put("id", name)
                 .put("peer", peer.toString())
                 .put("client", client)

@@ -15,7 +15,8 @@ import meridian.server.PortConfig;
 
 /** The short table of a cluster's nodes. */
 record NodeTable(Screen screen) {
-    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
+    /** A node that has just started is slow while its child processes start too. */
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);
 
     /** Returns a line for each node that does not respond, and for each component that has failed. */
     List<String> show(List<LocalNode> nodes) {
