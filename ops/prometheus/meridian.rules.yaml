@@ -326,7 +326,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.part }} in pipeline {{ $labels.pipeline }} has rejected or late records"
-          description: "`meridian flow status` counts them by rule, and the dead-letter topic has them."
+          description: "`meridian flow show` counts them by rule, and the dead-letter topic has them."
 
   - name: meridian-kafka
     rules:

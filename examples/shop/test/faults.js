@@ -29,7 +29,7 @@ const eachRegion = (describe) =>
     .join(", ");
 
 async function killInstances() {
-  const pools = [...(await json("scale show web")), ...(await json("scale show warehouse"))];
+  const pools = [await json("scale show web"), await json("scale show warehouse")].flatMap((target) => target.status.regions);
   const running = pools.flatMap((pool) => pool.live.instances).filter(({ pid }) => pid > 0);
   assert.notEqual(running.length, 0);
   running.forEach(({ pid }) => process.kill(pid, "SIGKILL"));

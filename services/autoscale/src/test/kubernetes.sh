@@ -83,7 +83,7 @@ kubectl create --filename - <<<'{"apiVersion": "example.org/v1", "kind": "Pool",
 kubectl create role pools --verb get,patch --resource pools.example.org,pools.example.org/scale
 kubectl create rolebinding pools --role pools --serviceaccount default:meridian
 scale 'kubernetes: {api-version: example.org/v1, resource: pools, name: shop}'
-meridian scale set shop 7
+meridian scale resize shop 7
 kubectl wait pool/shop --for 'jsonpath={.spec.size}=7' --timeout 60s
 meridian scale delete shop
 kill "${helpers[@]}"

@@ -98,7 +98,7 @@ def await_checkpoint(nodes):
     since = time.time() * 1000 + 1000
 
     def completed():
-        status = json.loads(meridian(f"flow status ledger --output json {THROUGH_N3}", check=False) or "{}")
+        status = json.loads(meridian(f"flow show ledger --output json {THROUGH_N3}", check=False) or "{}").get("status", {})
         return status.get("state") == "running" and re.fullmatch(nodes, status["node"]) and status["checkpointMillis"] > since
 
     until(f"it runs on {nodes}", completed)
@@ -125,7 +125,7 @@ def stall_postgres():
     end = time.monotonic() + 60
     for pid in senders:
         os.kill(pid, signal.SIGSTOP)
-    until("the stall is reported", lambda: "Stalled: sources.entries" in meridian("flow status join", check=False))
+    until("the stall is reported", lambda: "Stalled: sources.entries" in meridian("flow show join", check=False))
     time.sleep(max(0, end - time.monotonic()))
     for pid in senders:
         os.kill(pid, signal.SIGCONT)

@@ -20,6 +20,7 @@ from kazoo.client import KazooClient
 ORDER, CERT, KEY = sys.argv[1:]
 EXPECTED = [str(number + 1) for number in range(int(ORDER))]
 CA = environ["ETCDCTL_CACERT"]
+LAUNCHER = environ["LAUNCHER"]
 TLS = ssl.create_default_context(cafile=CA)
 TLS.load_cert_chain(CERT, KEY)
 
@@ -89,7 +90,7 @@ def zookeeper():
 
 def query():
     sql = "select id from 's3://invoices/*.json' join 'topic://orders' using (id)"
-    return run("./meridian", "query", "--output", "csv", "--cacert", CA, "--cert", CERT, "--key", KEY, sql)[1:]
+    return run(LAUNCHER, "query", "--output", "csv", "--cacert", CA, "--cert", CERT, "--key", KEY, sql)[1:]
 
 
 def pipeline():

@@ -7,7 +7,7 @@ application=app/main/src/test/production
 step() { echo "-- $1 ($SECONDS s)"; }
 order() (
   . "$SCRATCH/variables"
-  timeout 600 /usr/bin/python3 $application/order.py "$1" "$MERIDIAN_DATA"/certs/client-app-shop.{crt,key}
+  LAUNCHER=$meridian timeout 600 /usr/bin/python3 $application/order.py "$1" "$MERIDIAN_DATA"/certs/client-app-shop.{crt,key}
 )
 
 step start

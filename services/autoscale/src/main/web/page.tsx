@@ -1,56 +1,15 @@
-import { send } from "@console/node";
+import type { Target as Item, AutoscaleStatus as Status, AutoscaleInstanceStatus as Instance, AutoscaleDecision as Decision } from "@console/api";
+import { list, pathOf } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Chart } from "@console/pieces/chart";
 import { Empty, ErrorNotice, Facts, Mark, Notice, Section } from "@console/pieces/pieces";
 import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { usePolled } from "@console/request";
+import { usePolled, useRequest } from "@console/request";
 import { exactly, several } from "@console/text";
 
-interface Status {
-  name: string;
-  region: string;
-  driver: string;
-  min: number;
-  max: number;
-  desired: number | null;
-  ready: number | null;
-  state: string;
-  reason: string;
-  controller: string;
-}
-
-interface Reading {
-  signal: string;
-  value: number | null;
-  target: number;
-  error: string;
-}
-
-interface Instance {
-  id: string;
-  node: string;
-  phase: string;
-  port: number;
-  restarts: number;
-}
-
-interface Decision {
-  millis: number;
-  from: number;
-  to: number;
-  reason: string;
-}
-
 type Point = { millis: number } & Record<keyof typeof SERIES, number | null>;
-
-interface Details {
-  status: Status;
-  owner: string;
-  live: { forecast: string; readings: Reading[]; instances: Instance[]; chart: Point[] };
-  decisions: Decision[];
-}
 
 const REFRESH = 2000;
 const DECISIONS_SHOWN = 20;
@@ -102,8 +61,8 @@ function series(chart: Point[]) {
 
 function Target({ selected }: { selected: Status }) {
   const { name, region } = selected;
-  const requested = usePolled(id(selected), () => send<Details[]>("POST", "autoscale/show", { name, region }), REFRESH);
-  const details = requested.value?.[0];
+  const requested = useRequest<Item>(pathOf("targets", name), {}, REFRESH);
+  const details = requested.value?.status?.regions.find((each) => each.status.region === region);
   if (!details) return <ErrorNotice requested={requested} />;
   const { status, owner, live, decisions } = details;
   const state = health(status);
@@ -134,9 +93,9 @@ function Target({ selected }: { selected: Status }) {
 }
 
 function Autoscaling() {
-  const requested = usePolled("list", () => send<Status[]>("POST", "autoscale/list", true), REFRESH);
+  const requested = usePolled("list", (signal) => list<Item>("targets", signal), REFRESH);
   if (!requested.value) return <ErrorNotice requested={requested} />;
-  const all = requested.value;
+  const all = requested.value.flatMap((each) => each.status?.regions ?? []).map((each) => each.status);
   const selected = all.find((each) => id(each) === place.value.query.get("target")) ?? all[0];
   if (!selected) {
     return (

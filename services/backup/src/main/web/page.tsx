@@ -1,36 +1,10 @@
-import { send } from "@console/node";
+import type { BackupItem as Item, BackupStatus as Status } from "@console/api";
 import type { PageOf } from "@console/pages";
 import { Empty, ErrorNotice, Facts, Section } from "@console/pieces/pieces";
 import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
-import { usePolled } from "@console/request";
+import { useRequest } from "@console/request";
 import { bytes, count, duration, exactly } from "@console/text";
-
-interface Item {
-  kind: string;
-  name: string;
-  asOfMillis: number;
-  bytes: number;
-  summary: string;
-}
-
-interface Backup {
-  name: string;
-  location: string;
-  startedMillis: number;
-  finishedMillis: number;
-  bytes: number;
-  uploadedBytes: number;
-  encrypted: boolean;
-  items: number;
-  largest: Item[];
-}
-
-interface Status {
-  task: { kind: string; node: string; running: boolean; error: string } | null;
-  progress: { item: string; bytes: number; totalBytes: number };
-  lastGood: Backup | null;
-}
 
 const REFRESH = 2000;
 
@@ -60,7 +34,7 @@ function Task({ status: { task, progress } }: { status: Status }) {
 }
 
 function Backups() {
-  const requested = usePolled("status", () => send<Status>("POST", "backup/status", true), REFRESH);
+  const requested = useRequest<Status>("v1/backups/status", {}, REFRESH);
   if (!requested.value) return <ErrorNotice requested={requested} />;
   const status = requested.value;
   const last = status.lastGood;

@@ -21,4 +21,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.part }} in pipeline {{ $labels.pipeline }} has rejected or late records"
-          description: "`meridian flow status` counts them by rule, and the dead-letter topic has them."
+          description: "`meridian flow show` counts them by rule, and the dead-letter topic has them."

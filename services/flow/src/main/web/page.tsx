@@ -1,36 +1,13 @@
+import type { Pipeline as Item, FlowPart as Part, FlowStatus as Pipeline } from "@console/api";
+import { list } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Graph, type Vertex } from "@console/pieces/graph";
 import { Empty, ErrorNotice, Facts, Mark, Notice, Section } from "@console/pieces/pieces";
 import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { useRequest } from "@console/request";
+import { usePolled } from "@console/request";
 import { count, exactly, several } from "@console/text";
-
-interface Part {
-  id: string;
-  description: string;
-  guarantee: string;
-  inputs: string[];
-  columns: Record<string, string>;
-  values: Record<string, number>;
-  error: { message: string; millis: number; current: boolean } | null;
-}
-
-interface Pipeline {
-  name: string;
-  version: number;
-  owner: string;
-  state: string;
-  reason: string;
-  node: string;
-  cluster: string;
-  checkpointMillis: number;
-  nextRunMillis: number;
-  lastError: string;
-  lastErrorMillis: number;
-  parts: Part[];
-}
 
 const REFRESH = 2000;
 
@@ -104,7 +81,7 @@ function Details({ pipeline }: { pipeline: Pipeline }) {
 }
 
 function Pipelines() {
-  const requested = useRequest<Pipeline[]>("flow/pipelines", {}, REFRESH);
+  const requested = usePolled("list", async (signal) => (await list<Item>("pipelines", signal)).flatMap((each) => each.status ?? []), REFRESH);
   if (!requested.value) return <ErrorNotice requested={requested} />;
   const all = requested.value;
   const selected = all.find(({ name }) => name === place.value.query.get("pipeline")) ?? all[0];

@@ -1,24 +1,11 @@
+import type { KafkaGroup as Group, KafkaProgress as Progress } from "@console/api";
+import { pathOf } from "@console/node";
 import { useRequest } from "@console/request";
 import { Command, Empty, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
 import { count, shell } from "@console/text";
 
 const REFRESH = 5000;
-
-interface Group {
-  name: string;
-  type: string;
-  state: string;
-  lag?: number;
-}
-
-interface Progress {
-  topic: string;
-  partition: number;
-  position: number;
-  end: number;
-  lag: number;
-}
 
 const COLUMNS: Column<Group>[] = [
   { title: "Group", class: "name", by: (group) => group.name, cell: (group) => group.name },
@@ -28,7 +15,7 @@ const COLUMNS: Column<Group>[] = [
     title: "Lag",
     class: "n",
     by: (group) => group.lag ?? 0,
-    cell: (group) => group.lag !== undefined && count(group.lag),
+    cell: (group) => group.lag !== null && count(group.lag),
   },
 ];
 
@@ -41,25 +28,26 @@ const PROGRESS: Column<Progress>[] = [
 ];
 
 function Details({ group }: { group: Group }) {
-  const requested = useRequest<{ partitions: Progress[] }>("kafka/group", { name: group.name }, REFRESH);
+  const requested = useRequest<Progress[]>(pathOf("consumer-groups", group.name), {}, REFRESH);
+  const isEmpty = requested.error?.status === 404;
   return (
     <>
-      <ErrorNotice requested={requested} />
+      {!isEmpty && <ErrorNotice requested={requested} />}
       <Table
         name="Committed offsets"
         columns={PROGRESS}
-        rows={requested.value?.partitions}
+        rows={isEmpty ? [] : requested.value}
         id={(each) => `${each.topic} ${each.partition}`}
         empty={<p class="dim">No committed offsets.</p>}
       />
-      <Command text={`meridian kafka group describe ${shell(group.name)}`} />
+      <Command text={`meridian kafka group show ${shell(group.name)}`} />
     </>
   );
 }
 
 /** Consumer groups and their lag. */
 export function Groups() {
-  const requested = useRequest<{ groups: Group[] }>("kafka/groups", {}, REFRESH);
+  const requested = useRequest<Group[]>("v1/consumer-groups", {}, REFRESH);
   const none = (
     <Empty title="No consumer groups yet" command="meridian kafka topic consume orders --group billing">
       Members of a group share the messages of a topic:
@@ -72,7 +60,7 @@ export function Groups() {
         name="Groups"
         requested={requested}
         columns={COLUMNS}
-        rows={(value) => value.groups}
+        rows={(value) => value}
         id={(group) => group.name}
         more={(group) => <Details group={group} />}
         empty={none}

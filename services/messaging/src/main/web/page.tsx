@@ -1,9 +1,9 @@
-import { send } from "@console/node";
+import type { MessagingClientStatus as Client, MessagingSubscribed as Subscribed, MessagingNodeStatus as Node } from "@console/api";
 import type { PageOf } from "@console/pages";
 import { ErrorNotice, Section } from "@console/pieces/pieces";
 import { Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
-import { usePolled } from "@console/request";
+import { useRequest } from "@console/request";
 import { bytes, count, several } from "@console/text";
 
 const LOAD = {
@@ -15,35 +15,11 @@ const LOAD = {
   dropped: "Dropped",
 };
 
-interface Client {
-  id: number;
-  address: string;
-  name: string;
-  user: string;
-  pendingBytes: number;
-  published: number;
-  delivered: number;
-}
-
-interface Subscribed {
-  subject: string;
-  queue: string;
-  subscriptions: number;
-}
-
-interface Node {
-  node: string;
-  region: string;
-  load: Record<string, number>;
-  clients: Client[];
-  subjects: Subscribed[];
-}
-
 type Located<T> = T & { node: string; region: string };
 
 const REFRESH = 2000;
 
-const total = (nodes: Node[], key: string) => nodes.reduce((sum, { load }) => sum + (load[key] ?? 0), 0);
+const total = (nodes: Node[], key: string) => nodes.reduce((sum, { load }) => sum + load[key as keyof typeof LOAD], 0);
 const located = <T,>(nodes: Node[], rows: (node: Node) => T[]) =>
   nodes.flatMap((each) => rows(each).map((row) => ({ ...row, node: each.node, region: each.region })));
 
@@ -65,7 +41,7 @@ const CLIENTS: Column<Located<Client>>[] = [
 ];
 
 function Messaging() {
-  const requested = usePolled("top", () => send<Node[]>("POST", "messaging/top", true), REFRESH);
+  const requested = useRequest<Node[]>("v1/messaging/top", {}, REFRESH);
   const nodes = requested.value;
   if (!nodes) return <ErrorNotice requested={requested} />;
   const within = (region: string) => nodes.filter((each) => each.region === region);

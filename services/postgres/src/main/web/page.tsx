@@ -1,52 +1,12 @@
-import { send } from "@console/node";
+import type { Database as Item, PostgresMember as Member, PostgresBackup as Backup, PostgresStatus as Status, PostgresTableRows as TableRows } from "@console/api";
+import { list, pathOf } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Empty, ErrorNotice, Facts, Mark, Notice, Section } from "@console/pieces/pieces";
 import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { usePolled } from "@console/request";
+import { usePolled, useRequest } from "@console/request";
 import { bytes, count, exactly, several } from "@console/text";
-
-interface Member {
-  node: string;
-  region: string;
-  activity: string;
-  votes: boolean;
-  position: string;
-  lagBytes: number | null;
-}
-
-interface Backup {
-  finishedMillis: number;
-  bytes: number;
-}
-
-interface Status {
-  name: string;
-  major: number;
-  home: string;
-  survive: string;
-  state: string;
-  reason: string;
-  primary: string;
-  timeline: number;
-  quorum: number;
-  members: Member[];
-  lastBackup: Backup | null;
-  backupError: string;
-}
-
-interface TableRows {
-  name: string;
-  rows: number;
-}
-
-interface Details {
-  status: Status;
-  spec: { parameters: Record<string, string> };
-  backups: Backup[];
-  contents: { bytes: number; pendingRestart: string[]; tables: TableRows[] } | null;
-}
 
 const REFRESH = 2000;
 
@@ -84,9 +44,9 @@ const TABLES: Column<TableRows>[] = [
 ];
 
 function Database({ name }: { name: string }) {
-  const requested = usePolled(name, () => send<Details>("POST", "postgres/show", name), REFRESH);
-  if (!requested.value) return <ErrorNotice requested={requested} />;
-  const { status, spec, backups, contents } = requested.value;
+  const requested = useRequest<Item>(pathOf("databases", name), {}, REFRESH);
+  if (!requested.value?.status) return <ErrorNotice requested={requested} />;
+  const { status, backups, contents } = requested.value.status;
   const problem = status.reason || status.backupError;
   return (
     <>
@@ -97,7 +57,7 @@ function Database({ name }: { name: string }) {
             ["A commit waits for", several(status.quorum - 1, "standby")],
             ["Size", contents ? bytes(contents.bytes) : ""],
             ["Restorable from", finished(backups[0])],
-            ...Object.entries(spec.parameters),
+            ...Object.entries(requested.value.spec?.parameters ?? {}),
             ["Pending restart", contents?.pendingRestart.join(", ") ?? ""],
           ]}
         />
@@ -115,9 +75,9 @@ function Database({ name }: { name: string }) {
 }
 
 function Databases() {
-  const requested = usePolled("list", () => send<Status[]>("POST", "postgres/list", true), REFRESH);
+  const requested = usePolled("list", (signal) => list<Item>("databases", signal), REFRESH);
   if (!requested.value) return <ErrorNotice requested={requested} />;
-  const all = requested.value;
+  const all = requested.value.flatMap((each) => each.status?.status ?? []);
   const selected = all.find((each) => each.name === place.value.query.get("database")) ?? all[0];
   if (!selected) {
     return (

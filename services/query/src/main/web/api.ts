@@ -1,36 +1,21 @@
-import { send } from "@console/node";
+import type { QueryStatus as Status } from "@console/api";
+import { pathOf, send } from "@console/node";
 import { request } from "@console/pieces/confirm";
-import { type Requested, usePolled } from "@console/request";
 import type { ResultTable, Stage } from "./types";
 
 export const ROWS_MAX = 5000;
 
-interface Status {
-  id: string;
-  stage: Stage;
-  data: string;
-  complete: boolean;
-}
-
-export function call<T>(name: string, body: unknown = true): Promise<T> {
-  return send<T>("POST", `query/${name}`, body);
-}
-
-export function useCall<T>(name: string, body: string | boolean = true): Requested<T> {
-  return usePolled(`${name} ${body}`, () => call<T>(name, body));
-}
-
 /** The signal also cancels the query on the node. */
 export async function run(sql: string, rowsMax: number, signal: AbortSignal, report?: (stage: Stage) => void): Promise<ResultTable> {
-  let status = await call<Status>("run", { sql, format: "TABLE", rowsMax });
+  let status = await send<Status>("POST", "v1/queries/run", { sql, format: "TABLE", rowsMax });
   let bytes = atob(status.data);
   while (!status.complete) {
     if (signal.aborted) {
-      await call("cancel", status.id);
+      await send("POST", `${pathOf("queries", status.id)}/cancel`);
       throw signal.reason;
     }
     report?.(status.stage);
-    status = await call<Status>("poll", status.id);
+    status = await send<Status>("POST", `${pathOf("queries", status.id)}/poll`);
     bytes += atob(status.data);
   }
   return JSON.parse(new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0))));
@@ -43,7 +28,7 @@ export function confirmDelete(what: "query" | "dashboard", name: string, then: (
     command: `meridian query ${what === "query" ? "saved" : what} delete ${name}`,
     act: "Delete",
     run: async () => {
-      await call(`delete-${what}`, name);
+      await send("DELETE", pathOf(what === "query" ? "saved-queries" : "dashboards", name));
       then();
       return `Deleted ${what} "${name}".`;
     },

@@ -1,9 +1,10 @@
+import { pathOf, send } from "@console/node";
 import { useState } from "preact/hooks";
 import { Empty, ErrorNotice, Section, Select } from "@console/pieces/pieces";
 import { go, link, place } from "@console/place";
-import { usePolled } from "@console/request";
+import { usePolled, useRequest } from "@console/request";
 import { clock, duration } from "@console/text";
-import { call, confirmDelete, ROWS_MAX, run, useCall } from "./api";
+import { confirmDelete, ROWS_MAX, run } from "./api";
 import { SaveForm } from "./form";
 import { Result } from "./result";
 import type { Dashboard, Saved } from "./types";
@@ -22,7 +23,7 @@ function Panel({ query, refresh }: { query: Saved; refresh: number }) {
 
 function Settings({ dashboard, queries, saved }: { dashboard: Dashboard | undefined; queries: Saved[]; saved: () => void }) {
   async function save(name: string, fields: FormData): Promise<void> {
-    await call("save-dashboard", { name, queries: fields.getAll("query"), refreshSeconds: Number(fields.get("refresh")) });
+    await send("PUT", pathOf("dashboards", name), { queries: fields.getAll("query"), refreshSeconds: Number(fields.get("refresh")) });
     saved();
     open(name);
   }
@@ -45,8 +46,8 @@ function Settings({ dashboard, queries, saved }: { dashboard: Dashboard | undefi
 }
 
 export function Dashboards() {
-  const dashboards = useCall<Dashboard[]>("dashboards");
-  const saved = useCall<Saved[]>("saved-queries");
+  const dashboards = useRequest<Dashboard[]>("v1/dashboards");
+  const saved = useRequest<Saved[]>("v1/saved-queries");
   const [editing, setEditing] = useState<"New" | "Edit">();
   const queries = saved.value;
   if (!dashboards.value || !queries) return <ErrorNotice requested={dashboards.error ? dashboards : saved} />;

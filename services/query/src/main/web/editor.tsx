@@ -1,6 +1,6 @@
 import { useRef, useState } from "preact/hooks";
-import { useDebounced, usePolled } from "@console/request";
-import { run, useCall } from "./api";
+import { useDebounced, usePolled, useRequest } from "@console/request";
+import { run } from "./api";
 import { quote, sourcesOf, type Word, wordAtEnd } from "./completion";
 import type { ResultColumn } from "./types";
 
@@ -21,9 +21,9 @@ function columnsOf(url: string): Promise<ResultColumn[]> {
 }
 
 function useSuggestions(sql: string, word: Word | undefined): ResultColumn[] {
-  const views = useCall<{ name: string; columns: ResultColumn[] }[]>("views").value ?? [];
+  const views = useRequest<{ name: string; columns: ResultColumn[] }[]>("v1/views").value ?? [];
   const folder = word?.prefix.match(/^s3:\/\/.+\//)?.[0] ?? "";
-  const sources = useCall<string[]>("sources", folder).value ?? [];
+  const sources = useRequest<string[]>("v1/queries/sources", { prefix: folder }).value ?? [];
   const used = useDebounced(word?.isSource ? "" : sourcesOf(sql).join("\n")).split("\n");
   const urls = used.filter((name) => name.includes("://"));
   const columns = usePolled(word && urls.join("\n"), () => Promise.all(urls.map(columnsOf))).value ?? [];

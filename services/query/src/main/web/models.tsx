@@ -1,34 +1,11 @@
+import type { AnalysisTrial as Trial, AnalysisModelCard as Card, QueryModel as Model } from "@console/api";
+import { pathOf } from "@console/node";
+import { useRequest } from "@console/request";
 import { Meter } from "@console/pieces/chart";
 import { Empty, ErrorNotice, Facts, Section } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
 import { count, exactly } from "@console/text";
-import { useCall } from "./api";
-
-interface Trial {
-  algorithm: string;
-  metrics: Record<string, number>;
-}
-
-interface Card {
-  type: string;
-  target: string;
-  rows: number;
-  folds: number;
-  inputs: { name: string; importance: number }[];
-  classes: string[];
-  trials: Trial[];
-  confusion: number[][];
-}
-
-interface Model {
-  name: string;
-  version: number;
-  owner: string;
-  millis: number;
-  source: string;
-  card: Card;
-}
 
 const idOf = (model: Model) => `${model.name}@${model.version}`;
 
@@ -108,7 +85,7 @@ function Evaluation({ card }: { card: Card }) {
 }
 
 function Versions({ name }: { name: string }) {
-  const versions = useCall<Model[]>("models", name);
+  const versions = useRequest<Model[]>(pathOf("models", name));
   const model = versions.value?.find(({ version }) => String(version) === place.value.query.get("version")) ?? versions.value?.at(-1);
   if (!model) return <ErrorNotice requested={versions} />;
   return (
@@ -133,7 +110,7 @@ function AllModels() {
   const empty = <Empty title="No models yet" command={'meridian model train fraud --query "from payments" --target label'} />;
   return (
     <Section title="Models">
-      <Listing name="Models" requested={useCall<Model[]>("models", "")} columns={MODELS} rows={(models) => models} id={idOf} empty={empty} />
+      <Listing name="Models" requested={useRequest<Model[]>("v1/models")} columns={MODELS} rows={(models) => models} id={idOf} empty={empty} />
     </Section>
   );
 }

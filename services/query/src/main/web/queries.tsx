@@ -1,10 +1,11 @@
+import { pathOf, send } from "@console/node";
 import { useState } from "preact/hooks";
 import { Choice, ErrorNotice, Notice, Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { usePolled } from "@console/request";
+import { usePolled, useRequest } from "@console/request";
 import { duration, several } from "@console/text";
-import { call, confirmDelete, ROWS_MAX, run, useCall } from "./api";
+import { confirmDelete, ROWS_MAX, run } from "./api";
 import { Editor } from "./editor";
 import { SaveForm } from "./form";
 import { Result } from "./result";
@@ -52,7 +53,7 @@ function Workbench({ query, saved }: { query: Saved | undefined; saved: () => vo
   return (
     <Section title={query?.name ?? "New query"} about="Tab completes sources and columns; Ctrl+Enter runs">
       <Editor sql={sql} change={setSql} submit={submit} />
-      <SaveForm name={query?.name ?? ""} save={(name) => call("save-query", { name, sql, chart }).then(saved)}>
+      <SaveForm name={query?.name ?? ""} save={(name) => send("PUT", pathOf("saved-queries", name), { sql, chart }).then(saved)}>
         <button type="button" class="btn go" disabled={!sql.trim()} onClick={submit}>
           Run
         </button>
@@ -65,7 +66,7 @@ function Workbench({ query, saved }: { query: Saved | undefined; saved: () => vo
 }
 
 export function Queries() {
-  const saved = useCall<Saved[]>("saved-queries");
+  const saved = useRequest<Saved[]>("v1/saved-queries");
   const chosen = saved.value?.find(({ name }) => name === place.value.query.get("name"));
   const columns: Column<Saved>[] = [
     { title: "Name", class: "name", cell: ({ name }) => <a href={link("query", { name })}>{name}</a> },

@@ -1,3 +1,4 @@
+import type { QuerySaved, QueryDashboard, AnalysisStage } from "@console/api";
 export interface ResultColumn {
   name: string;
   type: string;
@@ -11,21 +12,10 @@ export interface ResultTable {
 
 export type ChartType = "TABLE" | "LINE" | "BAR" | "SCATTER";
 
-export interface Saved {
-  name: string;
-  sql: string;
-  chart: ChartType;
-}
+export type Saved = QuerySaved;
 
-export interface Dashboard {
-  name: string;
-  queries: string[];
-  refreshSeconds: number;
-}
+export type Dashboard = QueryDashboard;
 
-export interface Stage {
-  name: string;
-  percent: number;
-}
+export type Stage = AnalysisStage;
 
 export const isNumeric = ({ type }: ResultColumn) => /^(U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\(.*\))$/.test(type);

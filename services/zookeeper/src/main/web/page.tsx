@@ -1,39 +1,12 @@
+import type { ZookeeperServerStatus as Server, ZookeeperSession as Session, ZookeeperZnode as Znode } from "@console/api";
 import { send } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Empty, ErrorNotice, Facts, Mark, Section } from "@console/pieces/pieces";
 import { Problems, Summary } from "@console/pieces/summary";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { usePolled } from "@console/request";
+import { usePolled, useRequest } from "@console/request";
 import { count, duration, exactly, several } from "@console/text";
-
-interface Server {
-  node: string;
-  region: string;
-  id: number;
-  role: string;
-  zxid: string;
-  znodes: number;
-  connections: number;
-}
-
-interface Session {
-  id: string;
-  node: string;
-  user: string;
-  client: string;
-  timeoutMillis: number;
-  ephemerals: number;
-}
-
-interface Znode {
-  data: string;
-  version: number;
-  modifiedMillis: number;
-  owner: string;
-  childCount: number;
-  children: string[];
-}
 
 const REFRESH = 2000;
 // Each read opens a session.
@@ -71,7 +44,7 @@ const SESSIONS: Column<Session>[] = [
 ];
 
 function Tree({ path }: { path: string }) {
-  const requested = usePolled(path, () => send<Znode>("POST", "zookeeper/execute", { verb: "GET", path }), TREE_REFRESH);
+  const requested = usePolled(path, () => send<Znode>("POST", "v1/zookeeper/execute", { verb: "GET", path, seen: 0 }), TREE_REFRESH);
   const znode = requested.value;
   const folder = path === "/" ? "" : path;
   const parent = folder.replace(/\/[^/]*$/, "") || "/";
@@ -100,7 +73,7 @@ function Tree({ path }: { path: string }) {
 }
 
 function Sessions() {
-  const all = usePolled("sessions", () => send<Session[]>("POST", "zookeeper/sessions", true), REFRESH).value ?? [];
+  const all = useRequest<Session[]>("v1/zookeeper/sessions", {}, REFRESH).value ?? [];
   return (
     <Section title="Sessions" about={`${count(all.length)} connected`}>
       {all.length > 0 && <Table name="Sessions" columns={SESSIONS} rows={all.slice(0, ROWS_SHOWN)} id={(row) => row.node + row.id} />}
@@ -109,7 +82,7 @@ function Sessions() {
 }
 
 function ZooKeeper() {
-  const requested = usePolled("servers", () => send<Server[]>("POST", "zookeeper/servers", true), REFRESH);
+  const requested = useRequest<Server[]>("v1/zookeeper/servers", {}, REFRESH);
   if (!requested.value) return <ErrorNotice requested={requested} />;
   const all = requested.value;
   if (all.length === 0) {

@@ -30,7 +30,7 @@ async function answer<T>(path: string, request: RequestInit): Promise<T> {
   const json = response.headers.get("Content-Type")?.includes("json") ? await response.json() : undefined;
   if (response.ok) return json as T;
   if (response.status === 401) session.value = "unauthenticated";
-  throw new RequestError(response.status, json?.error ?? unsaid(response.status));
+  throw new RequestError(response.status, json?.message ?? unsaid(response.status));
 }
 
 function unsaid(status: number): string {
@@ -51,6 +51,21 @@ function unsaid(status: number): string {
 export function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
   return answer(path + written(query), { signal: signal ?? null });
 }
+
+/** Reads all pages of a list of the administration API. */
+export async function list<T>(kind: string, signal?: AbortSignal): Promise<T[]> {
+  const all: T[] = [];
+  let after = "";
+  do {
+    const page: { items: T[]; next: string } = await get(`v1/${kind}`, { after }, signal);
+    all.push(...page.items);
+    after = page.next;
+  } while (after);
+  return all;
+}
+
+/** The path of one resource of the administration API. */
+export const pathOf = (kind: string, name: string) => `v1/${kind}/${encodeURIComponent(name)}`;
 
 /** The header protects against cross-site request forgery. */
 export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: unknown = {}): Promise<T> {

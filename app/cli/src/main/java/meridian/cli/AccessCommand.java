@@ -17,7 +17,7 @@ final class AccessCommand {
                 "Requires a user root with the role root:",
                 "",
                 "Examples:",
-                "  meridian user add root",
+                "  meridian user create root",
                 "  meridian user grant root root",
                 "  meridian access on"
             })

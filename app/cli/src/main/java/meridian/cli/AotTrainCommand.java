@@ -45,7 +45,8 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** Only commands that send a request to the cluster: the classes of other commands would slow these down. */
-    private static final List<String> COMMANDS = List.of("kv put hello world", "kv get hello", "member list");
+    private static final List<String> COMMANDS =
+            List.of("kv put hello world", "kv get hello", "member list", "space list");
 
     @Option(names = "--commands", description = "Only run commands, for the cluster in this folder.")
     private @Nullable Path cluster;

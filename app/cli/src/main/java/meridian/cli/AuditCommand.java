@@ -22,10 +22,11 @@ import meridian.cli.local.LocalCommand;
 import meridian.cli.local.LocalNode;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -58,8 +59,8 @@ final class AuditCommand extends LocalCommand implements Runnable {
             defaultValue = "1000")
     private int limit;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public void run() {
@@ -141,13 +142,11 @@ final class AuditCommand extends LocalCommand implements Runnable {
     }
 
     private void show(List<ObjectNode> entries) {
-        switch (output) {
-            case json -> screen.json(Map.of("entries", entries));
-            case text ->
-                screen.table(
+        output.print(
+                () -> Map.of("entries", entries),
+                () -> screen.table(
                         "TIME NODE USER FROM ACTION OUTCOME ABOUT REASON",
-                        entries.stream().map(AuditCommand::row));
-        }
+                        entries.stream().map(AuditCommand::row)));
     }
 
     private static List<String> row(JsonNode entry) {

@@ -43,7 +43,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  meridian kv put hello world    write a key",
             "  meridian kv get hello          read it",
             "  meridian status                show the state of the nodes",
-            "  meridian down                  stop them"
+            "  meridian down                  stop them",
+            "  meridian demo                  run an example shop in three regions (in a clone)"
         })
 public final class Cli implements Runnable {
     @Option(names = "--verbose", description = "Show the stack trace of an error.", scope = ScopeType.INHERIT)
@@ -85,11 +86,12 @@ public final class Cli implements Runnable {
             String... arguments) {
         Cli cli = new Cli();
         CommandLine root = new CommandLine(cli);
-        new Commands(installation, screen, input, disk, environment, List.of(arguments)).addTo(root);
-        return configure(root, cli, screen);
+        Commands commands = new Commands(installation, screen, input, disk, environment, List.of(arguments));
+        commands.addTo(root);
+        return configure(root, cli, screen, commands.guesses());
     }
 
-    private static CommandLine configure(CommandLine root, Cli cli, Screen screen) {
+    private static CommandLine configure(CommandLine root, Cli cli, Screen screen, Map<String, String> guesses) {
         addHelp(root);
         root.getCommandSpec()
                 .addOption(OptionSpec.builder("--version")
@@ -100,7 +102,7 @@ public final class Cli implements Runnable {
                 .setErr(screen.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
-                .setParameterExceptionHandler((bad, _) -> reportError(bad, screen))
+                .setParameterExceptionHandler((bad, _) -> reportError(bad, screen, guesses))
                 .setExecutionExceptionHandler((error, _, _) -> explain(error, cli.verbose, screen));
     }
 
@@ -110,34 +112,38 @@ public final class Cli implements Runnable {
                         .usageHelp(true)
                         .description("Show this help.")
                         .build());
-        command.getSubcommands().values().forEach(Cli::addHelp);
+        command.getSubcommands().values().stream().distinct().forEach(Cli::addHelp);
     }
 
-    private static int reportError(ParameterException bad, Screen screen) {
+    private static int reportError(ParameterException bad, Screen screen, Map<String, String> guesses) {
         screen.remark(String.valueOf(bad.getMessage()));
-        meant(bad).ifPresent(command -> screen.remark("Did you mean ./" + command + "?"));
+        meant(bad, guesses).ifPresent(command -> screen.remark("Did you mean ./" + command + "?"));
         screen.remark("See ./" + bad.getCommandLine().getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 
     /** Suggests a command for a mistyped name or a missing group: get for kv get. */
-    private static Optional<String> meant(ParameterException bad) {
+    private static Optional<String> meant(ParameterException bad, Map<String, String> guesses) {
         if (!(bad instanceof UnmatchedArgumentException unknown)
                 || unknown.getUnmatched().isEmpty()) {
             return Optional.empty();
         }
         String word = unknown.getUnmatched().getFirst();
         Map<String, String> byName = new TreeMap<>();
+        if (bad.getCommandLine().getParent() == null) {
+            guesses.forEach((guess, command) -> byName.put(guess, "meridian " + command));
+        }
         collect(bad.getCommandLine(), byName);
         return Spelling.closest(word, byName.keySet()).map(byName::get);
     }
 
     /** Commands closer to the root take precedence. */
     private static void collect(CommandLine command, Map<String, String> byName) {
-        command.getSubcommands().values().stream()
-                .filter(below -> !below.getCommandSpec().usageMessage().hidden())
-                .forEach(below -> byName.putIfAbsent(
-                        below.getCommandName(), below.getCommandSpec().qualifiedName()));
+        command.getSubcommands().forEach((word, below) -> {
+            if (!below.getCommandSpec().usageMessage().hidden()) {
+                byName.putIfAbsent(word, below.getCommandSpec().qualifiedName());
+            }
+        });
         command.getSubcommands().values().forEach(below -> collect(below, byName));
     }
 

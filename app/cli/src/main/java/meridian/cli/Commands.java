@@ -2,6 +2,7 @@ package meridian.cli;
 
 import java.io.InputStream;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import meridian.cli.local.Installation;
 import meridian.cli.local.RegionCommand;
 import meridian.cli.local.StatusCommand;
 import meridian.cli.local.UpCommand;
+import meridian.command.ApiCommand;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
@@ -30,6 +32,8 @@ import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.Logs;
+import meridian.node.application.ApplicationApi;
+import meridian.server.config.Kind;
 import meridian.spaces.command.SpaceCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -49,6 +53,7 @@ final class Commands implements Installation.Context {
     private final PasswordSource passwords;
     private final List<String> arguments;
     private final List<String> words;
+    private final Map<String, String> guesses = new HashMap<>();
 
     /** @param arguments the command line; if empty, all commands are built */
     Commands(
@@ -84,8 +89,14 @@ final class Commands implements Installation.Context {
                 root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
                 root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(topics));
             }
+            all(topics).forEach(entry -> entry.guesses().forEach(word -> guesses.put(word, entry.name())));
             add(root, 0, all(topics));
         }
+    }
+
+    /** Returns the top-level commands to suggest, by the words that users try. */
+    Map<String, String> guesses() {
+        return guesses;
     }
 
     private static List<CommandEntry> all(Map<HelpTopic, List<CommandEntry>> topics) {
@@ -97,23 +108,26 @@ final class Commands implements Installation.Context {
         return new EnumMap<>(Map.of(
                 HelpTopic.CLUSTER,
                 List.of(
-                        CommandEntry.of("up", () -> new UpCommand()),
+                        CommandEntry.of("up", () -> new UpCommand()).suggestedFor("start", "serve", "server"),
                         CommandEntry.of("dev", () -> DevCommand.create(installation, environment)),
-                        CommandEntry.of("down", () -> new DownCommand()),
+                        CommandEntry.of("down", () -> new DownCommand()).suggestedFor("stop", "shutdown"),
                         CommandEntry.of("status", () -> {
                             RemoteOptions remote = remote();
                             return new StatusCommand(remote, remote.cluster());
                         }),
                         CommandEntry.of("doctor", () -> new DoctorCommand()),
-                        CommandEntry.group("member", "Manages cluster members.", this::members),
+                        CommandEntry.group("member", "Manages cluster members.", this::members)
+                                .suggestedFor("node", "nodes"),
                         CommandEntry.of("join", () -> new JoinCommand()),
                         CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
                 HelpTopic.DATA,
                 List.of(
-                        CommandEntry.of("apply", () -> new ApplyCommand()),
+                        CommandEntry.of("apply", () -> new ApplyCommand()).suggestedFor("deploy"),
                         CommandEntry.of("diff", () -> new DiffCommand()),
                         CommandEntry.of("export", () -> new ExportCommand()),
-                        CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
+                        CommandEntry.group("app", "Shows applications and their runs of `apply`.", this::applications),
+                        CommandEntry.group("kv", "Reads and writes keys.", this::keys)
+                                .suggestedFor("etcd", "keys")),
                 HelpTopic.SECURITY,
                 List.of(
                         CommandEntry.group("access", "Turns access control on and off.", this::access),
@@ -142,6 +156,30 @@ final class Commands implements Installation.Context {
                         CommandEntry.of("aot-train", () -> new AotTrainCommand()))));
     }
 
+    private List<CommandEntry> applications() {
+        return List.of(
+                ApiCommand.table(
+                        "list",
+                        ApplicationApi.LIST,
+                        "app list",
+                        "NAME HOME SURVIVES RESOURCES",
+                        each -> List.of(
+                                each.name(),
+                                each.home(),
+                                each.survive(),
+                                each.resources().size())),
+                ApiCommand.table(
+                        "runs",
+                        ApplicationApi.RUNS,
+                        "app runs shop",
+                        "NODE STATE STEPS ACTIVITY",
+                        run -> List.of(
+                                run.node(),
+                                Kind.written(run.state()),
+                                run.done() + " of " + run.steps(),
+                                run.activity())));
+    }
+
     private List<CommandEntry> access() {
         return List.of(
                 CommandEntry.of("on", () -> new AccessCommand.On()),
@@ -152,7 +190,7 @@ final class Commands implements Installation.Context {
     private List<CommandEntry> users() {
         return List.of(
                 CommandEntry.of("list", () -> new UserCommand.ListUsers()),
-                CommandEntry.of("add", () -> new UserCommand.Add()),
+                CommandEntry.of("create", () -> new UserCommand.Add()).alias("add"),
                 CommandEntry.of("password", () -> new UserCommand.Password()),
                 CommandEntry.of("delete", () -> new UserCommand.Delete()),
                 CommandEntry.of("grant", () -> new UserCommand.Grant()),
@@ -163,13 +201,13 @@ final class Commands implements Installation.Context {
         return List.of(
                 CommandEntry.of("create", () -> new TokenCommand.Create()),
                 CommandEntry.of("list", () -> new TokenCommand.ListTokens()),
-                CommandEntry.of("revoke", () -> new TokenCommand.Revoke()));
+                CommandEntry.of("delete", () -> new TokenCommand.Revoke()).alias("revoke"));
     }
 
     private List<CommandEntry> roles() {
         return List.of(
                 CommandEntry.of("list", () -> new RoleCommand.ListRoles()),
-                CommandEntry.of("add", () -> new RoleCommand.Add()),
+                CommandEntry.of("create", () -> new RoleCommand.Add()).alias("add"),
                 CommandEntry.of("delete", () -> new RoleCommand.Delete()),
                 CommandEntry.of("grant", () -> new RoleCommand.Grant()),
                 CommandEntry.of("revoke", () -> new RoleCommand.Revoke()));
@@ -179,7 +217,7 @@ final class Commands implements Installation.Context {
         return List.of(
                 CommandEntry.of("get", () -> new GetCommand()),
                 CommandEntry.of("put", () -> new PutCommand()),
-                CommandEntry.of("del", () -> new DelCommand()),
+                CommandEntry.of("delete", () -> new DelCommand()).alias("del"),
                 CommandEntry.of("watch", () -> new WatchCommand()),
                 CommandEntry.of("txn", () -> new TxnCommand()));
     }
@@ -189,7 +227,7 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("list", () -> new MemberCommand.ListMembers()),
                 CommandEntry.of("add", () -> new MemberCommand.Add()),
                 CommandEntry.of("invite", () -> new InviteCommand()),
-                CommandEntry.of("remove", () -> new MemberCommand.Remove()),
+                CommandEntry.of("delete", () -> new MemberCommand.Remove()).alias("remove"),
                 CommandEntry.of("promote", () -> new MemberCommand.Promote()));
     }
 
@@ -206,7 +244,7 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("save", () -> new SnapshotSaveCommand()),
                 CommandEntry.of("restore", () -> new SnapshotRestoreCommand()),
                 CommandEntry.of("export", () -> new SnapshotExportCommand()),
-                CommandEntry.of("status", () -> new SnapshotStatusCommand()));
+                CommandEntry.of("show", () -> new SnapshotStatusCommand()).alias("status"));
     }
 
     private List<CommandEntry> upgrades() {
@@ -302,7 +340,9 @@ final class Commands implements Installation.Context {
         called.map(List::of).orElse(entries).forEach(entry -> {
             CommandLine line = entry.build(this);
             parent.addSubcommand(
-                    entry.name(), add(line, depth + 1, entry.below().get()));
+                    entry.name(),
+                    add(line, depth + 1, entry.below().get()),
+                    entry.aliases().toArray(String[]::new));
         });
         return parent;
     }
@@ -310,7 +350,7 @@ final class Commands implements Installation.Context {
     private Optional<CommandEntry> called(int depth, List<CommandEntry> entries) {
         return depth < words.size()
                 ? entries.stream()
-                        .filter(entry -> entry.name().equals(words.get(depth)))
+                        .filter(entry -> entry.isCalled(words.get(depth)))
                         .findFirst()
                 : Optional.empty();
     }

@@ -64,6 +64,7 @@ final class CompletionCommand extends BaseCommand implements Runnable {
     /** @param path the words that lead to the command, without the first */
     private static Stream<String> fish(CommandLine command, String path) {
         List<CommandLine> below = command.getSubcommands().values().stream()
+                .distinct()
                 .filter(each -> !each.getCommandSpec().usageMessage().hidden())
                 .toList();
         Stream<String> words = below.stream()

@@ -6,9 +6,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import meridian.command.BaseCommand;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,8 +21,8 @@ abstract class ContextCommand extends BaseCommand implements Runnable {
             description = "Lists the contexts; a star marks the current one.",
             footer = {"", "Examples:", "  meridian context list"})
     static final class ListContexts extends ContextCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         public void run() {
@@ -38,10 +39,7 @@ abstract class ContextCommand extends BaseCommand implements Runnable {
                 var json = all.addObject().put("name", context.name());
                 context.settings().forEach(json::put);
             });
-            switch (output) {
-                case json -> screen.json(Json.object().put("current", current).set("contexts", all));
-                case text -> screen.table(rows);
-            }
+            output.print(() -> Json.object().put("current", current).set("contexts", all), () -> screen.table(rows));
         }
 
         private static String star(String name, String current) {

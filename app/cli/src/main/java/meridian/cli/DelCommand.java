@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Objects;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         description = "Deletes keys and prints their count.",
-        footer = {"", "Examples:", "  meridian kv del greeting", "  meridian kv del users/ --prefix"})
+        footer = {"", "Examples:", "  meridian kv delete greeting", "  meridian kv del users/ --prefix"})
 final class DelCommand extends ClusterCommand implements Runnable {
     /** It exceeds the default of {@code store.requests.delete-timeout}. */
     private static final Duration RANGE_TIMEOUT = Duration.ofMinutes(15);
@@ -32,8 +32,8 @@ final class DelCommand extends ClusterCommand implements Runnable {
     @Option(names = "--prev-kv", description = "Show the deleted key-value pairs.")
     private boolean previous;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -47,19 +47,14 @@ final class DelCommand extends ClusterCommand implements Runnable {
                 .build();
         DeleteRangeResponse response =
                 remote.with(session -> withTimeoutFor(request, session).keys().deleteRange(request));
-        switch (output) {
-            case json -> screen.json(json(response));
-            case text -> print(response);
-        }
+        output.print(() -> json(response), () -> print(response));
     }
 
     /** Deleting millions of keys takes minutes, so a range has no short timeout unless the user gives one. */
     private ClusterConnection withTimeoutFor(DeleteRangeRequest request, ClusterConnection session) {
         boolean isGiven =
                 Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
-        return isGiven || request.getRangeEnd().isEmpty()
-                ? session
-                : new ClusterConnection(session.channel(), RANGE_TIMEOUT);
+        return isGiven || request.getRangeEnd().isEmpty() ? session : session.waiting(RANGE_TIMEOUT);
     }
 
     private void print(DeleteRangeResponse response) {

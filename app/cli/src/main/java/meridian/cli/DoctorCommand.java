@@ -11,13 +11,14 @@ import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.component.ComponentStatus;
 import meridian.component.ImpactReport;
+import meridian.component.NodeReport;
 import meridian.component.Problem;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 @Command(
         description = "Diagnoses problems in the cluster and suggests fixes.",
@@ -30,16 +31,16 @@ import picocli.CommandLine.Option;
             "  meridian doctor --output json"
         })
 final class DoctorCommand extends ClusterCommand implements Callable<Integer> {
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     private final Set<String> notes = new TreeSet<>();
 
     @Override
     public Integer call() {
         List<Problem> problems = examine();
-        if (output == OutputFormat.json) {
-            screen.json(Json.object()
+        if (!output.isTable()) {
+            output.print(Json.object()
                     .putPOJO("notes", notes)
                     .putPOJO("problems", problems.stream().map(Problem::toJson).toList()));
         } else if (problems.isEmpty()) {
@@ -50,7 +51,7 @@ final class DoctorCommand extends ClusterCommand implements Callable<Integer> {
                 show(i + 1, problems.get(i));
             }
         }
-        if (output == OutputFormat.text) {
+        if (output.isTable()) {
             notes.forEach(screen::print);
         }
         return problems.stream().anyMatch(DoctorCommand::isCritical) ? ExitCode.FAILED : ExitCode.OK;
@@ -77,7 +78,7 @@ final class DoctorCommand extends ClusterCommand implements Callable<Integer> {
     }
 
     private List<Problem> examine(ClusterConnection connection) {
-        JsonNode cluster = connection.inspect();
+        JsonNode cluster = NodeReport.OF_CLUSTER.send(connection);
         List<String> regions = cluster.path("nodes")
                 .valueStream()
                 .map(node -> node.path("region").asText())

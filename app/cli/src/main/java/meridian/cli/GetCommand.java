@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +53,8 @@ final class GetCommand extends ClusterCommand implements Runnable {
             description = "Local read with this maximum staleness, such as 1s, or any. Prints the age.")
     private @Nullable String maxAge;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public void run() {
@@ -70,10 +70,7 @@ final class GetCommand extends ClusterCommand implements Runnable {
         RangeResponse response = remote.with(session -> maxAge == null
                 ? session.keys().range(request)
                 : recent(session.with("meridian-max-age", maxAge), request));
-        switch (output) {
-            case json -> screen.json(json(response));
-            case text -> print(response);
-        }
+        output.print(() -> json(response), () -> print(response));
     }
 
     private RangeResponse recent(ClusterConnection session, RangeRequest request) {

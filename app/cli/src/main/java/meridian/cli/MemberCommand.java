@@ -9,10 +9,11 @@ import meridian.cli.local.MemberChanges;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,19 +26,17 @@ final class MemberCommand {
             description = "Shows the members.",
             footer = {"", "Examples:", "  meridian member list", "  meridian member list --output json"})
     static final class ListMembers extends ClusterCommand implements Runnable {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         public void run() {
             List<Member> members = remote.with(session -> new MemberChanges(session, screen).list());
-            switch (output) {
-                case json ->
-                    screen.json(Map.of(
-                            "members", members.stream().map(MemberCommand::json).toList()));
-                case text ->
-                    screen.table("NODE ID PART PEER CLIENT", members.stream().map(ListMembers::row));
-            }
+            output.print(
+                    () -> Map.of(
+                            "members", members.stream().map(MemberCommand::json).toList()),
+                    () -> screen.table(
+                            "NODE ID PART PEER CLIENT", members.stream().map(ListMembers::row)));
         }
 
         private static List<String> row(Member member) {
@@ -82,8 +81,8 @@ final class MemberCommand {
                 "half a minute later. --now skips it; the replicas are then restored after the removal.",
                 "",
                 "Examples:",
-                "  meridian member remove n3",
-                "  meridian member remove n3 --now"
+                "  meridian member delete n3",
+                "  meridian member delete n3 --now"
             })
     static final class Remove extends RemoteCommand {
         @Parameters(

@@ -9,10 +9,11 @@ import java.util.concurrent.Callable;
 import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -40,8 +41,8 @@ final class PutCommand extends ClusterCommand implements Callable<Integer> {
     @Option(names = "--prev-kv", description = "Show the previous key-value pair.")
     private boolean previous;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public Integer call() throws IOException {
@@ -52,10 +53,7 @@ final class PutCommand extends ClusterCommand implements Callable<Integer> {
                 .setPrevKv(previous)
                 .build();
         PutResponse response = remote.with(session -> session.keys().put(request));
-        switch (output) {
-            case json -> screen.json(json(response));
-            case text -> print(response);
-        }
+        output.print(() -> json(response), () -> print(response));
         return ExitCode.OK;
     }
 

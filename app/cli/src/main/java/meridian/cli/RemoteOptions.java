@@ -1,15 +1,19 @@
 package meridian.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NegotiationType;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -25,6 +29,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
@@ -34,11 +39,13 @@ import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
 import meridian.cli.local.OwnerSecret;
+import meridian.command.ApiClient;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,7 +55,6 @@ final class RemoteOptions implements Remote {
     private static final Duration CONNECT_MAX = Duration.ofMillis(500);
     private static final int MESSAGE_BYTES_MAX = 1 << 30;
     private static final String ENDPOINTS = Installation.ENDPOINTS;
-    private static final String OPEN = "A write may have happened or not: read before you repeat it.";
     private static final Metadata.Key<String> OUTCOME =
             Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -180,7 +186,7 @@ final class RemoteOptions implements Remote {
         AtomicReference<ManagedChannel> opened = new AtomicReference<>();
         Supplier<ManagedChannel> transport =
                 () -> opened.updateAndGet(open -> open == null ? open(address, tls) : open);
-        Channel channel = tls.isPresent() ? transport.get() : new SingleCalls(address, transport);
+        Channel channel = tls.isPresent() ? lazy(address, transport) : new SingleCalls(address, transport);
         try {
             return work.apply(address, channel);
         } catch (StatusRuntimeException e) {
@@ -190,8 +196,32 @@ final class RemoteOptions implements Remote {
         }
     }
 
+    /** A command that uses only the administration API does not load gRPC's transport. */
+    private static Channel lazy(Address address, Supplier<ManagedChannel> transport) {
+        return new Channel() {
+            @Override
+            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+                return transport.get().newCall(method, options);
+            }
+
+            @Override
+            public String authority() {
+                return address.toString();
+            }
+        };
+    }
+
+    private static SSLSocketFactory sockets(ClientTls files) {
+        try {
+            return TlsFiles.clientSockets(files.authorities(), files.certificate(), files.key());
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            throw new Failure("The certificates cannot be used: " + e.getMessage(), e);
+        }
+    }
+
     private ClusterConnection session(Address node, Channel channel) {
-        ClusterConnection session = new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds));
+        ApiClient api = new ApiClient(node.toString(), tls().map(files -> () -> sockets(files)), Optional.empty());
+        ClusterConnection session = new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds), api);
         if (space != null) {
             session = session.with("meridian-space", space);
         }
@@ -210,10 +240,11 @@ final class RemoteOptions implements Remote {
     private String explain(StatusRuntimeException response, String endpoint) {
         String text = String.valueOf(response.getStatus().getDescription());
         return switch (response.getStatus().getCode()) {
-            case DEADLINE_EXCEEDED -> endpoint + " did not respond within " + timeoutSeconds + " s. " + OPEN;
+            case DEADLINE_EXCEEDED ->
+                endpoint + " did not respond within " + timeoutSeconds + " s. " + ApiClient.MAY_HAVE_HAPPENED;
             case UNAVAILABLE ->
                 endpoint + " cannot do this now: " + text
-                        + (isNothingDone(response.getTrailers(), text) ? "" : ". " + OPEN);
+                        + (isNothingDone(response.getTrailers(), text) ? "" : ". " + ApiClient.MAY_HAVE_HAPPENED);
             case UNIMPLEMENTED -> endpoint + " cannot do this: " + text;
             default -> text + (isLoginMissing(text) ? " (log in with --user NAME)" : "");
         };

@@ -13,7 +13,6 @@ import meridian.cli.local.LocalNode;
 import meridian.cli.restore.Restoration;
 import meridian.cli.restore.SnapshotFile;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.RestoreTarget;
 import meridian.command.Screen;
@@ -71,7 +70,7 @@ final class RestoreOptions implements RestoreTarget {
         new SnapshotFile(disk, archive).check();
         LocalCluster created = create();
         List<NodeConfig> nodes = created.nodes().stream().map(LocalNode::config).toList();
-        try (ProgressBar progress = screen.progressBar(OutputFormat.text)) {
+        try (ProgressBar progress = screen.progressBar()) {
             new Restoration(disk, archive, spaces, files)
                     .into(nodes, restored -> progress.show(restored, nodes.size()));
         } catch (RuntimeException e) {

@@ -14,14 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import meridian.cli.application.RoleResource;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
 import meridian.protocol.GrantPermissionRequest;
+import meridian.protocol.ListPermissionsRequest;
 import meridian.protocol.Resource;
 import meridian.protocol.ResourcePermission;
 import meridian.protocol.RevokePermissionRequest;
@@ -39,8 +39,8 @@ final class RoleCommand {
             description = "Shows the roles with their permissions.",
             footer = {"", "Examples:", "  meridian role list --user root"})
     static final class ListRoles extends RemoteCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         protected void run(ClusterConnection session) {
@@ -69,10 +69,7 @@ final class RoleCommand {
                     rows.add(List.of(name, "nothing", "", ""));
                 }
             }
-            switch (output) {
-                case json -> screen.json(Json.object().set("roles", roles));
-                case text -> screen.table(rows);
-            }
+            output.print(() -> Json.object().set("roles", roles), () -> screen.table(rows));
         }
 
         private static List<Permission> permissions(ClusterConnection session, String name) {
@@ -84,7 +81,11 @@ final class RoleCommand {
         /** Returns the permissions on resources other than keys. An etcd server has none. */
         private static List<ResourcePermission> others(ClusterConnection session, String name) {
             try {
-                return RoleResource.permissions(session, name);
+                return session.access()
+                        .listPermissions(ListPermissionsRequest.newBuilder()
+                                .setRole(name)
+                                .build())
+                        .getPermissionsList();
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                     return List.of();
@@ -110,7 +111,7 @@ final class RoleCommand {
 
     @Command(
             description = "Adds a role without permissions.",
-            footer = {"", "Examples:", "  meridian role add reader --user root"})
+            footer = {"", "Examples:", "  meridian role create reader --user root"})
     static final class Add extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "ROLE", description = "The new role.")
         private String role = "";

@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import meridian.base.Disk;
 import meridian.command.ClusterCommand;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.ProgressBar;
 import meridian.store.rocks.SnapshotArchive;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -25,8 +25,8 @@ final class SnapshotSaveCommand extends ClusterCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file to write; it is replaced if it exists.")
     private Path file = Path.of("");
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public void run() {
@@ -47,7 +47,7 @@ final class SnapshotSaveCommand extends ClusterCommand implements Runnable {
     private Path receive(Iterator<SnapshotResponse> pieces, Path draft) {
         long received = 0;
         try (Disk.Appender appender = disk.create(draft);
-                ProgressBar progress = screen.progressBar(output)) {
+                ProgressBar progress = screen.progressBar()) {
             disk.hide(draft); // The snapshot contains everything, including the token signing key.
             while (pieces.hasNext()) {
                 SnapshotResponse piece = pieces.next();

@@ -4,22 +4,22 @@ import java.nio.file.Path;
 import meridian.cli.restore.SnapshotContent;
 import meridian.cli.restore.SnapshotFile;
 import meridian.command.BaseCommand;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import meridian.store.rocks.SnapshotArchive;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 @Command(
         description = "Verifies a snapshot file and prints a summary.",
-        footer = {"", "Examples:", "  meridian snapshot status backup.db"})
+        footer = {"", "Examples:", "  meridian snapshot show backup.db"})
 final class SnapshotStatusCommand extends BaseCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
     private Path file = Path.of("");
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public void run() {
@@ -33,17 +33,14 @@ final class SnapshotStatusCommand extends BaseCommand implements Runnable {
     }
 
     private void show(Path archive, SnapshotContent content) {
-        switch (output) {
-            case json ->
-                screen.json(Json.object()
+        output.print(
+                () -> Json.object()
                         .put("file", archive.toString())
                         .put("revision", content.revision())
                         .put("changes", content.changes())
                         .put("leases", content.leases())
-                        .put("users", content.users()));
-            case text ->
-                screen.print("%s: etcd's, up to revision %d, with %d changes of keys, %d leases and %d users"
-                        .formatted(archive, content.revision(), content.changes(), content.leases(), content.users()));
-        }
+                        .put("users", content.users()),
+                () -> screen.print("%s: etcd's, up to revision %d, with %d changes of keys, %d leases and %d users"
+                        .formatted(archive, content.revision(), content.changes(), content.leases(), content.users())));
     }
 }

@@ -3,7 +3,7 @@ package meridian.cli;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Screen;
 import meridian.server.Json;
 import meridian.store.rocks.SnapshotArchive;
@@ -12,19 +12,17 @@ import meridian.store.rocks.SnapshotArchive;
 record SnapshotSummary(Path file, SnapshotArchive.Summary summary) {
     private static final double MEBIBYTE = 1 << 20;
 
-    void show(Screen screen, OutputFormat output) {
-        switch (output) {
-            case json -> screen.json(json());
-            case text ->
-                screen.print("%s: %.1f MiB in %d files, up to log index %d of term %d, SHA-256 %s"
+    void show(Screen screen, Output output) {
+        output.print(
+                () -> json(),
+                () -> screen.print("%s: %.1f MiB in %d files, up to log index %d of term %d, SHA-256 %s"
                         .formatted(
                                 file,
                                 summary.bytes() / MEBIBYTE,
                                 summary.parts().size(),
                                 summary.position().index(),
                                 summary.position().term(),
-                                digest()));
-        }
+                                digest())));
     }
 
     private ObjectNode json() {

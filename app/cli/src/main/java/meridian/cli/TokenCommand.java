@@ -10,7 +10,7 @@ import java.util.Optional;
 import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.protocol.CreateTokenRequest;
 import meridian.protocol.CreateTokenResponse;
 import meridian.protocol.ListTokensRequest;
@@ -19,6 +19,7 @@ import meridian.protocol.Token;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -51,8 +52,8 @@ final class TokenCommand {
                 defaultValue = "90d")
         private String timeToLive = "";
 
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         public void run() {
@@ -63,15 +64,12 @@ final class TokenCommand {
                     .build();
             CreateTokenResponse created =
                     remote.with(session -> session.access().createToken(request));
-            switch (output) {
-                case json -> screen.json(TokenCommand.json(created.getToken()).put("token", created.getSecret()));
-                case text -> {
-                    screen.remark("Token " + created.getToken().getId() + " of "
-                            + created.getToken().getUser() + ", valid until "
-                            + end(created.getToken()) + ". It cannot be shown again:");
-                    screen.print(created.getSecret());
-                }
-            }
+            output.print(() -> TokenCommand.json(created.getToken()).put("token", created.getSecret()), () -> {
+                screen.remark("Token " + created.getToken().getId() + " of "
+                        + created.getToken().getUser() + ", valid until "
+                        + end(created.getToken()) + ". It cannot be shown again:");
+                screen.print(created.getSecret());
+            });
         }
 
         private String owner() {
@@ -104,8 +102,8 @@ final class TokenCommand {
         @Option(names = "--of", paramLabel = "NAME", description = "Only this user's tokens (default: all, for root).")
         private String owner = "";
 
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         public void run() {
@@ -113,28 +111,26 @@ final class TokenCommand {
                     ListTokensRequest.newBuilder().setUser(owner).build();
             List<Token> tokens =
                     remote.with(session -> session.access().listTokens(request).getTokensList());
-            switch (output) {
-                case json ->
-                    screen.json(Map.of(
-                            "tokens", tokens.stream().map(TokenCommand::json).toList()));
-                case text -> {
-                    List<List<String>> rows = new ArrayList<>();
-                    rows.add(List.of("ID", "USER", "NAME", "CREATED", "EXPIRES"));
-                    tokens.forEach(token -> rows.add(List.of(
-                            token.getId(),
-                            token.getUser(),
-                            token.getTitle(),
-                            Instant.ofEpochMilli(token.getCreatedMillis()).toString(),
-                            end(token))));
-                    screen.table(rows);
-                }
-            }
+            output.print(
+                    () -> Map.of(
+                            "tokens", tokens.stream().map(TokenCommand::json).toList()),
+                    () -> {
+                        List<List<String>> rows = new ArrayList<>();
+                        rows.add(List.of("ID", "USER", "NAME", "CREATED", "EXPIRES"));
+                        tokens.forEach(token -> rows.add(List.of(
+                                token.getId(),
+                                token.getUser(),
+                                token.getTitle(),
+                                Instant.ofEpochMilli(token.getCreatedMillis()).toString(),
+                                end(token))));
+                        screen.table(rows);
+                    });
         }
     }
 
     @Command(
             description = "Revokes a token on all nodes immediately.",
-            footer = {"", "Examples:", "  meridian token revoke 3f2a91c07d5e8b64 --user root"})
+            footer = {"", "Examples:", "  meridian token delete 3f2a91c07d5e8b64 --user root"})
     static final class Revoke extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "ID", description = "The token ID, as listed.")
         private String id = "";

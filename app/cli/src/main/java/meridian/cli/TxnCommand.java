@@ -8,10 +8,11 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.List;
 import meridian.command.ClusterCommand;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -37,8 +38,8 @@ final class TxnCommand extends ClusterCommand implements Runnable {
     @Option(names = "--else", paramLabel = "STEP", description = "Steps to run otherwise.")
     private List<String> otherwise = List.of();
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public void run() {
@@ -48,10 +49,7 @@ final class TxnCommand extends ClusterCommand implements Runnable {
                 .addAllFailure(otherwise.stream().map(TxnSyntax::step).toList())
                 .build();
         TxnResponse response = remote.with(session -> session.keys().txn(request));
-        switch (output) {
-            case json -> screen.json(json(response));
-            case text -> print(response);
-        }
+        output.print(() -> json(response), () -> print(response));
     }
 
     private void print(TxnResponse response) {

@@ -8,9 +8,9 @@ import meridian.base.Version;
 import meridian.cli.local.StatusCommand;
 import meridian.command.BaseCommand;
 import meridian.command.ClusterCommand;
-import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
+import meridian.node.ClusterApi;
 import meridian.store.log.FeatureLevel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -83,9 +83,7 @@ final class UpgradeCommand {
         @Override
         public void run() {
             screen.print("The cluster uses feature level "
-                    + remote.with(ClusterConnection::finishUpgrade)
-                            .path("featureLevel")
-                            .asInt() + ".");
+                    + remote.with(cluster -> ClusterApi.FINISH_UPGRADE.send(cluster)) + ".");
         }
     }
 }

@@ -3,19 +3,20 @@ package meridian.cli;
 import io.etcd.jetcd.api.AuthUserAddRequest;
 import io.etcd.jetcd.api.AuthUserChangePasswordRequest;
 import io.etcd.jetcd.api.AuthUserDeleteRequest;
+import io.etcd.jetcd.api.AuthUserGetRequest;
 import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
+import io.etcd.jetcd.api.AuthUserListRequest;
 import io.etcd.jetcd.api.AuthUserRevokeRoleRequest;
 import java.util.ArrayList;
 import java.util.List;
-import meridian.cli.application.RoleResource;
 import meridian.command.ClusterCommand;
 import meridian.command.ClusterConnection;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.PasswordSource;
 import meridian.command.RemoteCommand;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Commands for users and their roles. */
@@ -26,31 +27,32 @@ final class UserCommand {
             description = "Shows the users with their roles.",
             footer = {"", "Examples:", "  meridian user list --user root"})
     static final class ListUsers extends RemoteCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         protected void run(ClusterConnection session) {
             List<List<String>> rows = new ArrayList<>();
             var users = Json.array();
-            for (String name : RoleResource.users(session)) {
-                List<String> roles = RoleResource.rolesOf(session, name);
+            for (String name : session.accounts()
+                    .userList(AuthUserListRequest.getDefaultInstance())
+                    .getUsersList()) {
+                List<String> roles = session.accounts()
+                        .userGet(AuthUserGetRequest.newBuilder().setName(name).build())
+                        .getRolesList();
                 rows.add(List.of(name, String.join(", ", roles)));
                 roles.forEach(users.addObject().put("name", name).putArray("roles")::add);
             }
-            switch (output) {
-                case json -> screen.json(Json.object().set("users", users));
-                case text -> {
-                    rows.addFirst(List.of("USER", "ROLES"));
-                    screen.table(rows);
-                }
-            }
+            output.print(() -> Json.object().set("users", users), () -> {
+                rows.addFirst(List.of("USER", "ROLES"));
+                screen.table(rows);
+            });
         }
     }
 
     @Command(
             description = "Adds a user. The password is prompted for, or read from " + PasswordSource.NEW + ".",
-            footer = {"", "Examples:", "  meridian user add anna --user root"})
+            footer = {"", "Examples:", "  meridian user create anna --user root"})
     static final class Add extends ClusterCommand implements Runnable {
         @Parameters(paramLabel = "NAME", description = "The new user.")
         private String name = "";

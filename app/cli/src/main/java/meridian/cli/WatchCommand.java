@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
@@ -46,8 +46,8 @@ final class WatchCommand extends ClusterCommand implements Callable<Integer> {
     @Option(names = "--events", paramLabel = "N", description = "Exit after this many events.")
     private long eventsMax = Long.MAX_VALUE;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text, or json: one object per line.")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public Integer call() {
@@ -71,18 +71,15 @@ final class WatchCommand extends ClusterCommand implements Callable<Integer> {
     }
 
     private void show(Event event) {
-        switch (output) {
-            case json -> screen.print(json(event).toString());
-            case text -> {
-                screen.print(event.getType().name());
-                if (event.hasPrevKv()) {
-                    screen.print(event.getPrevKv().getKey().toStringUtf8());
-                    screen.print(event.getPrevKv().getValue().toStringUtf8());
-                }
-                screen.print(event.getKv().getKey().toStringUtf8());
-                screen.print(event.getKv().getValue().toStringUtf8());
+        output.next(() -> json(event), () -> {
+            screen.print(event.getType().name());
+            if (event.hasPrevKv()) {
+                screen.print(event.getPrevKv().getKey().toStringUtf8());
+                screen.print(event.getPrevKv().getValue().toStringUtf8());
             }
-        }
+            screen.print(event.getKv().getKey().toStringUtf8());
+            screen.print(event.getKv().getValue().toStringUtf8());
+        });
     }
 
     private static ObjectNode json(Event event) {

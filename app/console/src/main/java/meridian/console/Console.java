@@ -11,7 +11,6 @@ import meridian.component.ConsolePage;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
-import meridian.component.Operations;
 import meridian.component.RunningComponent;
 import meridian.console.cluster.ClusterMonitor;
 import meridian.console.cluster.ClusterPage;
@@ -69,7 +68,9 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
         ClusterMonitor watch = new ClusterMonitor(
                 node.locality().cluster(), node.cluster(), folder, questions, report.survey(), node.environment());
         watch.start();
-        node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.refresh(), declared));
+        node.api()
+                .forAllUsers()
+                .local(NodeReport.OF_CLUSTER, (_, _) -> ClusterPage.inspection(watch.refresh(), declared));
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);

@@ -2,13 +2,13 @@ package meridian.console;
 
 import java.util.List;
 import meridian.command.CommandEntry;
-import meridian.command.Failure;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
-import meridian.component.Operations;
+import meridian.component.NodeReport;
 import meridian.component.RunningComponent;
 import meridian.console.command.UiCommand;
+import meridian.server.Refusal;
 import meridian.server.config.Fields;
 
 /** Web console for the whole cluster, served on each node's admin port. */
@@ -33,8 +33,8 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
         if (config.enabled()) {
             return Console.start(config, node);
         }
-        node.operations().handle(Operations.INSPECT, _ -> {
-            throw new Failure(
+        node.api().forAllUsers().local(NodeReport.OF_CLUSTER, (_, _) -> {
+            throw new Refusal(
                     "The cluster-wide status requires console.enabled. Query each node: meridian status --config FILE");
         });
         return () -> {};

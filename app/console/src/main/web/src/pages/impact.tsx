@@ -1,5 +1,5 @@
-import { send } from "../node";
-import { usePolled } from "../request";
+import type { Group } from "@console/api";
+import { useRequest } from "../request";
 import { Command, Section } from "../pieces/pieces";
 import { type Column, Listing } from "../pieces/table";
 import { several } from "../text";
@@ -10,12 +10,6 @@ const NAMES_MAX = 4;
 
 const TONES = { CONTINUES: "dim", NONE: "dim", UNKNOWN: "is-warn", RECENT_WRITES: "is-warn", STOPS: "is-bad", DATA: "is-bad" };
 type Verdict = keyof typeof TONES;
-
-interface Group {
-  region: string;
-  impact: { availability: Verdict; loss: Verdict; reasons: string[] };
-  resources: string[];
-}
 
 function verdict(value: Verdict) {
   return <span class={TONES[value]}>{value.toLowerCase().replace("_", " ")}</span>;
@@ -33,7 +27,7 @@ const COLUMNS: Column<Group>[] = [
 ];
 
 export function RegionImpact() {
-  const requested = usePolled("impact", () => send<{ groups: Group[] }>("POST", "regions/impact", true), REFRESH);
+  const requested = useRequest<{ groups: Group[] }>("v1/regions/impact", {}, REFRESH);
   return (
     <Section title="What stops and what is lost">
       <Listing

@@ -1,22 +1,8 @@
+import type { SpacesShard as Shard } from "@console/api";
 import { Meter } from "../pieces/chart";
 import { Command, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { bytes, count, several } from "../text";
-
-export interface Shard {
-  number: number;
-  range: string;
-  /** Negative while it is unknown. */
-  bytes: number;
-  requestsPerSecond: number;
-  home: string;
-  leader: string;
-  voters: string[];
-  ready: string[];
-  wanted: string[];
-  /** What is wrong or under way. */
-  activity: string;
-}
 
 function Replicas({ shard }: { shard: Shard }) {
   const tone = (node: string) => (!shard.ready.includes(node) ? "is-bad" : node === shard.leader ? undefined : "dim");

@@ -1,43 +1,12 @@
+import type { SpacesReplica as Replica, SpacesStatus } from "@console/api";
 import { Command, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { count } from "../text";
-import type { Shard } from "./shards";
 
-interface Replica {
-  node: string;
-  region: string;
-  voter: boolean;
-  ready: boolean;
-  proposals: number;
-  rounds: number;
-  conflicts: number;
-  failures: number;
-}
-
-export interface Space {
-  kind: "raft" | "paxos";
-  epoch: number;
-  joint: boolean;
-  replicas: Replica[];
-  shards: Shard[];
-  name: string;
-  home: string;
-  survive: string;
-  readLeases: boolean;
-  leader: string;
-  leaderRegion: string;
-  voters: string;
-  /** A change of voters that is under way. */
-  move: string;
-  spareVoters: number;
-  canLose: string;
-  keepsPromise: boolean;
-}
-
-const NO_LEADER = { raft: "none", paxos: "leaderless" };
+export type Space = SpacesStatus;
 
 function leader(space: Space): string {
-  if (!space.leader) return NO_LEADER[space.kind];
+  if (!space.leader) return space.kind === "paxos" ? "leaderless" : "none";
   return space.shards.length > 1 ? "one for each shard" : `${space.leader} in ${space.leaderRegion}`;
 }
 

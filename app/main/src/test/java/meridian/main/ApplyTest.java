@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.autoscale.AutoscaleComponent;
 import meridian.base.Bytes;
 import meridian.base.Machine;
@@ -65,7 +67,7 @@ class ApplyTest {
         assertThat(commands.done("space list")).containsPattern("orders +us +region");
         assertThat(commands.done("apply " + shop)).isEqualToIgnoringNewLines("Application \"shop\" is up to date.");
 
-        commands.done("space alter orders --read-leases");
+        commands.done("space set orders --read-leases");
         assertThat(commands.done("diff " + shop).lines())
                 .containsExactly("Update space \"orders\"", "  - read-leases: true", "  + read-leases: false");
         assertThat(commands.pipe(commands.done("export shop"), "diff", "-")).isEmpty();
@@ -240,6 +242,22 @@ class ApplyTest {
                         .at("/properties/buckets/additionalProperties/properties")
                         .fieldNames())
                 .toIterable()
-                .containsExactly("home", "survive", "versioning");
+                .containsExactly("home", "survive", "versioning", "quota-mib");
+    }
+
+    @Test
+    void a_run_whose_node_has_stopped_is_reported_and_can_be_continued_on_another() {
+        String many = file(
+                "many",
+                IntStream.range(0, 60)
+                        .mapToObj(i -> "many-" + i + ": ")
+                        .collect(Collectors.joining(", ", "buckets: {", "}")));
+        commands.done("apply --no-wait -f " + many + " --endpoints 127.0.0.1:" + cluster.port(2, "client"));
+
+        cluster.restart(2);
+
+        commands.until("app runs many", "n3 +failed");
+        commands.done("apply " + many);
+        assertThat(commands.done("diff " + many)).isEmpty();
     }
 }

@@ -192,7 +192,9 @@ final class ArchitectureRules {
                             "cluster",
                             "component",
                             "spaces")),
-            Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "cluster", "component")),
+            Map.entry(
+                    "node",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry(
                     "main",
                     List.of(

@@ -100,7 +100,7 @@ class BrowsingTest {
             };
             assertThat(get("keys/spaces", anna).findValuesAsText("name")).containsExactly("own");
             assertThat(get("keys?space=own", anna).findValuesAsText("name")).containsExactly("a/");
-            assertThat(get("cache/keys", anna).path("error").asText())
+            assertThat(get("cache/keys", anna).path("message").asText())
                     .as("SCAN needs all keys")
                     .startsWith("NOPERM");
             for (String path : List.of(
@@ -109,7 +109,7 @@ class BrowsingTest {
                     "key?space=own&key=b",
                     "keys/watch?space=own",
                     "kafka/messages?name=events")) {
-                assertThat(get(path, anna).path("error").asText()).as(path).contains("do not allow");
+                assertThat(get(path, anna).path("message").asText()).as(path).contains("do not allow");
             }
         } finally {
             commands.disableAccessControl();

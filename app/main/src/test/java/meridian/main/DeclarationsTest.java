@@ -28,9 +28,14 @@ class DeclarationsTest {
 
     /** These use the word for something else, or name a key that clients write. */
     private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
-            "files", Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
-            "time", Set.of("Amount.java", "AuditEntry.java", "AuditCommand.java", "AuditPage.java", "AuditLog.java"),
-            "kafka", Set.of("Outbox.java", "Logs.java", "LogStart.java"));
+            "files",
+            Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
+            "time",
+            Set.of("Amount.java", "AuditEntry.java", "AuditCommand.java", "AuditPage.java", "AuditLog.java"),
+            "query",
+            Set.of("OpenApi.java"),
+            "kafka",
+            Set.of("Outbox.java", "Logs.java", "LogStart.java"));
 
     /** The folder of a component in {@code services}. The others, and the etcd API, are parts of the node itself. */
     static Optional<Path> folderOf(Component<?> component) {

@@ -55,7 +55,7 @@ class MainTest {
         for (CommandLine command : commands(terminal.commandLine(home))) {
             command.getSubcommands()
                     .forEach((name, called) ->
-                            assertThat(called.getCommandName()).isEqualTo(name));
+                            assertThat(called.getCommandSpec().names()).contains(name));
         }
     }
 
@@ -363,9 +363,9 @@ class MainTest {
         assertThat(terminal.out()).contains("snapshot", "--base-port");
     }
 
-    private static List<CommandLine> commands(CommandLine command) {
+    static List<CommandLine> commands(CommandLine command) {
         List<CommandLine> all = new ArrayList<>();
-        command.getSubcommands().values().forEach(child -> {
+        command.getSubcommands().values().stream().distinct().forEach(child -> {
             all.add(child);
             all.addAll(commands(child));
         });

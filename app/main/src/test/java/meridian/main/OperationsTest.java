@@ -54,9 +54,9 @@ class OperationsTest {
                 commands.done("kv del gone --space flags");
                 commands.enableAccessControl("read a --on space:orders");
                 before = keys(commands);
-                assertThat(commands.fails("backup now --user anna")).contains("permission denied");
-                assertThat(commands.fails("upgrade finish --user anna")).contains("permission denied");
-                assertThat(commands.fails("doctor")).contains("user name is empty");
+                assertThat(commands.fails("backup now --user anna")).contains("Permission denied");
+                assertThat(commands.fails("upgrade finish --user anna")).contains("Permission denied");
+                assertThat(commands.fails("doctor")).contains("log in with --user");
                 commands.done("backup now --user root");
             }
             ClusterCommands commands = new ClusterCommands(home, Components.ALL);
@@ -101,7 +101,7 @@ class OperationsTest {
             commands.until("upgrade check", "Go ahead");
 
             // The node fails to make the report.
-            cluster.node(0).operations().handle(ImpactReport.CALL.operation(), _ -> {
+            cluster.node(0).api().forAllUsers().local(ImpactReport.CALL, (_, _) -> {
                 throw new Refusal("no such operation");
             });
             assertThat(commands.done("region list" + remote)).containsPattern("us +all resources +unknown +unknown");

@@ -105,7 +105,7 @@ class ShardCommandsTest {
             assertThat(commands.done("space show bank --user anna"))
                     .contains("hidden")
                     .doesNotContain("[u");
-            assertThat(commands.fails("space split bank --user anna")).contains("permission denied");
+            assertThat(commands.fails("space split bank --user anna")).contains("Permission denied");
             assertThat(commands.fails("kv get us/bob --space bank --user anna")).contains("permission denied");
             commands.done("kv get eu/ann --space bank --user anna");
         }

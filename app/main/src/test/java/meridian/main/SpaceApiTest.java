@@ -70,17 +70,17 @@ class SpaceApiTest {
         assertThat(commands.done("space show single")).containsPattern("n1 +eu +leader +yes");
         assertThat(commands.done("space show carts") + commands.err())
                 .containsPattern("(?s)(acceptor +yes.*){3}any region");
-        assertThat(commands.done("space delete single") + commands.err()).contains("Deleted");
-        commands.done("space move default --home ap --detach");
+        assertThat(commands.done("space delete single --yes") + commands.err()).contains("Deleted");
+        commands.done("space move default --home ap --no-wait");
         commands.until("space list", "default +ap +- +n3 ap");
     }
 
     @Test
     void read_leases_are_switched_and_shown() {
-        commands.done("space alter orders --read-leases");
+        commands.done("space set orders --read-leases");
         commands.until("space list", "(?m)^orders .* on *$");
         commands.until("space show orders", "Read leases are on");
-        commands.done("space alter orders --no-read-leases");
+        commands.done("space set orders --no-read-leases");
         commands.until("space list", "(?m)^orders .* - *$");
     }
 
@@ -88,9 +88,8 @@ class SpaceApiTest {
     void read_leases_are_refused_where_they_cannot_work() {
         assertThat(commands.fails("space create flags --kind paxos --read-leases"))
                 .contains("a Paxos space has no leader");
-        assertThat(commands.fails("space alter carts --read-leases")).contains("a Paxos space has no leader");
-        assertThat(commands.fails("space alter default --read-leases"))
-                .contains("the default space has no read leases");
+        assertThat(commands.fails("space set carts --read-leases")).contains("a Paxos space has no leader");
+        assertThat(commands.fails("space set default --read-leases")).contains("the default space has no read leases");
     }
 
     @Test
@@ -231,7 +230,7 @@ class SpaceApiTest {
                             .body())
                     .contains("user name is empty");
             await(true, () -> put(0, "carts", "k", "v").body().contains("user name is empty"));
-            assertThat(commands.fails("space list")).contains("user name is empty");
+            assertThat(commands.fails("space list")).contains("log in with --user");
         }
 
         @Test
@@ -243,11 +242,11 @@ class SpaceApiTest {
                     "kv put d v --space orders",
                     "kv put d v --space carts",
                     "kv get c/ --prefix --space carts",
-                    "space delete orders",
+                    "space delete orders --yes",
                     "space create more",
-                    "space alter orders --read-leases",
-                    "space move default --home eu --detach")) {
-                assertThat(commands.fails(line + " --user anna")).as(line).contains("permission denied");
+                    "space set orders --read-leases",
+                    "space move default --home eu --no-wait")) {
+                assertThat(commands.fails(line + " --user anna")).as(line).containsIgnoringCase("permission denied");
             }
         }
 

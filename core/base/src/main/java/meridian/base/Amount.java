@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Parses a number with a unit, such as {@code 64MiB} or {@code 1.5s}. */
 public final class Amount {
@@ -31,6 +32,15 @@ public final class Amount {
         Matcher amount = match(text);
         Duration unit = unit(TIMES, amount.group(2), "time");
         return Duration.ofNanos(Math.round(Double.parseDouble(amount.group(1)) * unit.toNanos()));
+    }
+
+    /** Writes whole milliseconds in the largest unit that keeps them exact, such as {@code 90m}. */
+    public static String written(Duration duration) {
+        return Stream.of("d", "h", "m", "s", "ms")
+                .filter(name -> duration.toMillis() % unit(TIMES, name, "time").toMillis() == 0)
+                .map(name -> duration.dividedBy(unit(TIMES, name, "time")) + name)
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Matcher match(String text) {

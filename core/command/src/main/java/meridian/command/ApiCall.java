@@ -1,25 +1,97 @@
 package meridian.command;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import meridian.server.Json;
+import org.jspecify.annotations.Nullable;
 
-/** An operation of a component, with records as its request and response. A {@code Boolean} stands for none. */
-public record ApiCall<Q, R>(String component, String name, Class<Q> request, Class<R> response) {
+/**
+ * Declares an endpoint of the administration API that is not one of a resource's five. The node's handler, the OpenAPI document and
+ * commands all use this declaration.
+ *
+ * @param route the method and the path below {@link #PREFIX}, such as {@code POST databases/{name}/restart}
+ * @param summary one sentence, for the OpenAPI document and the command's help
+ * @param request a record, or {@code String} for the name in the path alone. A record's field {@code name} is in the path, if the route
+ *     has it. Its other fields are in the query of a {@code GET}, and otherwise in the body
+ * @param response {@code Boolean} if there is nothing to report
+ */
+public record ApiCall<Q, R>(String route, String summary, Class<Q> request, Class<R> response) {
+    public static final String PREFIX = "/api/v1/";
 
-    public String operation() {
-        return component + "-" + name;
+    /** The placeholder in a route. */
+    public static final String NAME = "{name}";
+
+    /** The request of an endpoint that takes nothing. */
+    public record None() {}
+
+    /** Declares an endpoint that takes nothing. */
+    public static <R> ApiCall<None, R> of(String route, String summary, Class<R> response) {
+        return new ApiCall<>(route, summary, None.class, response);
     }
 
+    /** Declares an endpoint that takes only the name in its path. */
+    public static <R> ApiCall<String, R> named(String route, String summary, Class<R> response) {
+        return new ApiCall<>(route, summary, String.class, response);
+    }
+
+    /** Returns whether a request may lack the field. */
+    public static boolean isOptional(RecordComponent field) {
+        return field.getType() == boolean.class || field.getAnnotatedType().isAnnotationPresent(Nullable.class);
+    }
+
+    /** Returns the text of the field's {@link JsonPropertyDescription}, or an empty string. */
+    public static String descriptionOf(RecordComponent field) {
+
+        return Stream.of(field.getDeclaringRecord().getDeclaredFields())
+                .filter(each -> each.getName().equals(field.getName()))
+                .flatMap(each -> Stream.ofNullable(each.getAnnotation(JsonPropertyDescription.class)))
+                .map(JsonPropertyDescription::value)
+                .findFirst()
+                .orElse("");
+    }
+
+    public String method() {
+        return route.substring(0, route.indexOf(' '));
+    }
+
+    public String path() {
+        return route.substring(route.indexOf(' ') + 1);
+    }
+
+    public boolean isNamed() {
+        return route.contains(NAME);
+    }
+
+    /** Returns the fields of the request that are not in the path. */
+    public List<RecordComponent> fields() {
+        return request == String.class
+                ? List.of()
+                : Stream.of(request.getRecordComponents())
+                        .filter(field -> !(isNamed() && field.getName().equals("name")))
+                        .toList();
+    }
+
+    /** Sends a request that is {@link None}. */
+    public R send(ClusterConnection cluster) {
+        return send(cluster, request.cast(new None()));
+    }
+
+    /** @throws ApiFailure for an error response */
     public R send(ClusterConnection cluster, Q body) {
-        try {
-            return Json.MAPPER.convertValue(cluster.run(operation(), Json.tree(body)), response);
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) {
-                throw new Failure(
-                        Text.printableLines(String.valueOf(e.getStatus().getDescription())), e);
-            }
-            throw e;
-        }
+        return send(cluster.api(), body, cluster.timeout());
+    }
+
+    public R send(ApiClient api, Q body, Duration timeout) {
+        ObjectNode fields =
+                body instanceof String name ? Json.object().put("name", name) : (ObjectNode) Json.tree(body);
+        String target = isNamed()
+                ? path().replace(NAME, ApiClient.segment(fields.remove("name").asText()))
+                : path();
+        return Json.MAPPER.convertValue(api.send(method(), target, fields, Map.of(), timeout), response);
     }
 }

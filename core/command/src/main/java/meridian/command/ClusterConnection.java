@@ -1,6 +1,5 @@
 package meridian.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
@@ -17,24 +16,22 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import meridian.protocol.AccessGrpc;
 import meridian.protocol.CoordinationGrpc;
-import meridian.protocol.OperationReport;
-import meridian.protocol.OperationRequest;
-import meridian.protocol.OperationsGrpc;
-import meridian.protocol.RunRequest;
 import meridian.protocol.SpacesGrpc;
-import meridian.server.Json;
 
-/** A connection to a cluster, with its gRPC service stubs. */
-public record ClusterConnection(Channel channel, Duration timeout) {
+/** A connection to one node of a cluster: its gRPC services, and its administration API. */
+public record ClusterConnection(Channel channel, Duration timeout, ApiClient api) {
 
     private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
+
+    /** Creates a connection without TLS and without a login. */
+    public ClusterConnection(Channel channel, Duration timeout) {
+        this(channel, timeout, new ApiClient(channel.authority(), Optional.empty(), Optional.empty()));
+    }
 
     public KVGrpc.KVBlockingStub keys() {
         return limited(KVGrpc.newBlockingStub(channel));
@@ -50,32 +47,6 @@ public record ClusterConnection(Channel channel, Duration timeout) {
 
     public SpacesGrpc.SpacesBlockingStub spaces() {
         return limited(SpacesGrpc.newBlockingStub(channel));
-    }
-
-    /** Returns each member's status, and the detected problems. */
-    public JsonNode inspect() {
-        return report(limited(OperationsGrpc.newBlockingStub(channel))::inspect);
-    }
-
-    public JsonNode finishUpgrade() {
-        return report(limited(OperationsGrpc.newBlockingStub(channel))::finishUpgrade);
-    }
-
-    /** Runs an operation that a component has registered on the nodes. */
-    public JsonNode run(String operation, JsonNode request) {
-        return report(_ -> limited(OperationsGrpc.newBlockingStub(channel))
-                .run(RunRequest.newBuilder()
-                        .setName(operation)
-                        .setJson(request.toString())
-                        .build()));
-    }
-
-    private static JsonNode report(Function<OperationRequest, OperationReport> call) {
-        try {
-            return Json.read(call.apply(OperationRequest.getDefaultInstance()).getJson());
-        } catch (IOException e) {
-            throw new Failure("The response is not JSON.", e);
-        }
     }
 
     public ClusterGrpc.ClusterBlockingStub members() {
@@ -121,7 +92,12 @@ public record ClusterConnection(Channel channel, Duration timeout) {
     }
 
     public ClusterConnection within(Duration shorter) {
-        return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout);
+        return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout, api);
+    }
+
+    /** Returns the same connection for requests that may take longer than usual. */
+    public ClusterConnection waiting(Duration longer) {
+        return new ClusterConnection(channel, longer.compareTo(timeout) > 0 ? longer : timeout, api);
     }
 
     /** Returns a login token; none while access control is off. */
@@ -142,15 +118,15 @@ public record ClusterConnection(Channel channel, Duration timeout) {
 
     /** Returns the same connection, authenticated by token. */
     public ClusterConnection with(String token) {
-        return with("token", token);
+        return new ClusterConnection(with("token", token).channel, timeout, api.with(token));
     }
 
-    /** Returns the same connection, with this header in each call. */
+    /** Returns the same connection, with this header in each gRPC call. */
     public ClusterConnection with(String header, String value) {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
         Channel known = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-        return new ClusterConnection(known, timeout);
+        return new ClusterConnection(known, timeout, api);
     }
 
     private <S extends AbstractStub<S>> S limited(S stub) {

@@ -9,10 +9,33 @@ import picocli.CommandLine;
  *
  * @param command creates an object with picocli annotations, or a command line
  * @param below its subcommands
+ * @param aliases other spellings, for those that users know from the peer product
+ * @param guesses words that are no commands, but for which this one is suggested
  */
-public record CommandEntry(String name, Supplier<Object> command, Supplier<List<CommandEntry>> below) {
+public record CommandEntry(
+        String name,
+        Supplier<Object> command,
+        Supplier<List<CommandEntry>> below,
+        List<String> aliases,
+        List<String> guesses) {
+    public CommandEntry(String name, Supplier<Object> command, Supplier<List<CommandEntry>> below) {
+        this(name, command, below, List.of(), List.of());
+    }
+
     public static CommandEntry of(String name, Supplier<Object> command) {
         return new CommandEntry(name, command, List::of);
+    }
+
+    public CommandEntry alias(String... others) {
+        return new CommandEntry(name, command, below, List.of(others), guesses);
+    }
+
+    public CommandEntry suggestedFor(String... words) {
+        return new CommandEntry(name, command, below, aliases, List.of(words));
+    }
+
+    public boolean isCalled(String word) {
+        return name.equals(word) || aliases.contains(word);
     }
 
     /** A command that only groups others. */

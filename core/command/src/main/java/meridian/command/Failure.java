@@ -1,7 +1,7 @@
 package meridian.command;
 
 /** A command failure; the message gives the cause and the remedy. */
-public final class Failure extends RuntimeException {
+public sealed class Failure extends RuntimeException permits ApiFailure {
     public Failure(String message) {
         super(message);
     }

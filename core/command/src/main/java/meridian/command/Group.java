@@ -2,6 +2,7 @@ package meridian.command;
 
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -20,7 +21,11 @@ final class Group implements Callable<Integer> {
         CommandLine self = Objects.requireNonNull(spec, "picocli sets it").commandLine();
         throw new ParameterException(
                 self,
-                "Missing subcommand: " + String.join(", ", self.getSubcommands().keySet()));
+                "Missing subcommand: "
+                        + self.getSubcommands().values().stream()
+                                .map(CommandLine::getCommandName)
+                                .distinct()
+                                .collect(Collectors.joining(", ")));
     }
 
     static CommandLine of(String description) {

@@ -39,20 +39,16 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
     public String fresh(String user) {
         return environment.apply(NEW).orElseGet(() -> {
             String first = request("New password of " + user + ": ", NEW);
-            if (terminal().isPresent() && !first.equals(request("Repeat password: ", NEW))) {
+            if (Screen.terminal().isPresent() && !first.equals(request("Repeat password: ", NEW))) {
                 throw new Failure("The passwords do not match. Nothing was changed.");
             }
             return first;
         });
     }
 
-    private static Optional<Console> terminal() {
-        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
-    }
-
     private String request(String prompt, String variable) {
         String response =
-                terminal().map(console -> fromTerminal(console, prompt)).orElseGet(this::fromInput);
+                Screen.terminal().map(console -> fromTerminal(console, prompt)).orElseGet(this::fromInput);
         if (response.isEmpty()) {
             throw new Failure("No password was given: set " + variable + ", or type it at the prompt.");
         }

@@ -30,12 +30,14 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
         err.flush();
     }
 
-    /** Creates a progress bar, which is animated only for text output on an interactive terminal. */
-    public ProgressBar progressBar(OutputFormat output) {
-        boolean watched = Optional.ofNullable(System.console())
-                .filter(Console::isTerminal)
-                .isPresent();
-        return new ProgressBar(err, watched && output == OutputFormat.text);
+    /** Creates a progress bar on standard error, which is animated only on an interactive terminal. */
+    public ProgressBar progressBar() {
+        return new ProgressBar(err, terminal().isPresent());
+    }
+
+    /** Returns the terminal, if both standard input and standard output are one. */
+    static Optional<Console> terminal() {
+        return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
     public void json(Object value) {

@@ -58,4 +58,9 @@ public final class Text {
             json.put(name + "Base64", Base64.getEncoder().encodeToString(bytes.toByteArray()));
         }
     }
+
+    /** Joins the lines of a text, such as a query, for a cell of a table. */
+    public static String oneLine(String text) {
+        return text.strip().replaceAll("\\s+", " ");
+    }
 }

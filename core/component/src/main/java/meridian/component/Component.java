@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
-import meridian.component.application.ResourceType;
+import meridian.component.api.Api;
+import meridian.component.api.ResourceCommands;
+import meridian.component.api.ResourceKind;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -62,14 +64,20 @@ public interface Component<C> {
         return List.of();
     }
 
-    /** Returns the commands that it adds to {@code meridian}. This runs for every command line, so it must only name them. */
-    default List<CommandEntry> commands() {
+    /**
+     * Returns the kinds of resources that it serves with {@link Api#serve}. Each is a section of application files, and the
+     * sections are applied in this order.
+     */
+    default List<ResourceKind<?, ?>> resources() {
         return List.of();
     }
 
-    /** Returns its section of application files. Sections are applied in the order of the components. */
-    default Optional<ResourceType<?>> resourceType() {
-        return Optional.empty();
+    /**
+     * Returns the commands that it adds to {@code meridian}; by default those of its resources. This runs for every command line, so it
+     * must only name them.
+     */
+    default List<CommandEntry> commands() {
+        return resources().stream().map(ResourceCommands::group).toList();
     }
 
     /** Returns the heading under which {@code meridian --help} lists its commands. */

@@ -8,9 +8,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.access.AccessProblem;
+import meridian.base.Outcome;
+import meridian.command.ApiError;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.store.NotPermitted;
 import meridian.store.Reply;
 import meridian.store.StoreError;
@@ -34,8 +37,12 @@ public final class HttpException extends RuntimeException {
         return status;
     }
 
+    public ApiError error() {
+        return new ApiError(Refusal.Code.of(status), String.valueOf(getMessage()));
+    }
+
     public AdminResponse response() {
-        return AdminResponse.json(status, Json.object().put("error", getMessage()));
+        return AdminResponse.json(status, Json.tree(error()));
     }
 
     /** Waits for a store request. */
@@ -44,6 +51,8 @@ public final class HttpException extends RuntimeException {
             return switch (requested.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 case Reply.Done<T> done -> done;
                 case Reply.Refused<T>(StoreError error) -> throw of(error);
+                case Reply.NotApplied<T>(Outcome.Refusal reason, String message)
+                when reason == Outcome.Refusal.INVALID -> throw new HttpException(AdminResponse.CONFLICT, message);
                 case Reply.NotApplied<T>(var _, String message) ->
                     throw new HttpException(
                             AdminResponse.UNAVAILABLE, "The request was not applied and can be retried: " + message);

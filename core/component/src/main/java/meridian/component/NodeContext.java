@@ -7,6 +7,7 @@ import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.Jobs;
 import meridian.cluster.SystemState;
+import meridian.component.api.Api;
 import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
@@ -62,7 +63,8 @@ public interface NodeContext {
     /** Returns the component's own keys. */
     SystemState state();
 
-    Operations operations();
+    /** Returns the administration API, to which a component adds its endpoints when it starts. */
+    Api api();
 
     AuditTrail audit();
 

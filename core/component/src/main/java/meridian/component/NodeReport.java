@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
+import meridian.command.ApiCall;
 import meridian.command.Remote;
 
 /** Information about this node, for components that report it. */
 public interface NodeReport {
+    /** The endpoint with the reports of all members. It needs no leader. */
+    ApiCall<ApiCall.None, JsonNode> OF_CLUSTER = ApiCall.of(
+            "GET cluster/status", "Returns each member's status, and the cluster's problems.", JsonNode.class);
+
     /** Returns the data behind {@code meridian status}. */
     ObjectNode status();
 

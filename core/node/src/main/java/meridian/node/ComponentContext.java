@@ -21,10 +21,10 @@ import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.component.NodeSettings;
-import meridian.component.Operations;
 import meridian.component.PendingRestore;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
+import meridian.component.api.Api;
 import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
@@ -52,8 +52,7 @@ record ComponentContext(
         CompletableFuture<Replicated> replicated)
         implements NodeContext {
     /** The parts of a node that need its store. */
-    record Replicated(
-            Cluster cluster, GroupControl group, Operations operations, AuditTrail audit, NodeReport report) {}
+    record Replicated(Cluster cluster, GroupControl group, Api api, AuditTrail audit, NodeReport report) {}
 
     private Replicated opened() {
         return Objects.requireNonNull(replicated.getNow(null), "the store is not open yet");
@@ -75,8 +74,8 @@ record ComponentContext(
     }
 
     @Override
-    public Operations operations() {
-        return opened().operations;
+    public Api api() {
+        return opened().api;
     }
 
     @Override

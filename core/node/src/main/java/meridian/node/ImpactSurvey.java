@@ -27,8 +27,6 @@ import meridian.component.NodeContext;
 import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
-import meridian.server.AdminHandler;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +40,7 @@ final class ImpactSurvey implements RunningComponent {
     private final Map<String, RunningComponent> components;
     private final Supplier<Map<String, ComponentStatus>> statuses;
     private final Rpc<Boolean, String[]> inUse;
-    private final UserApi api;
+
     private CompletableFuture<List<ResourceImpact>> survey = CompletableFuture.completedFuture(List.of());
 
     ImpactSurvey(
@@ -56,9 +54,7 @@ final class ImpactSurvey implements RunningComponent {
                 Rpc.Spec.of("components-in-use", Boolean.class, String[].class),
                 _ -> names(state -> state != ComponentStatus.State.DISABLED && state != ComponentStatus.State.IDLE)
                         .toArray(String[]::new));
-        this.api = new UserApi(node);
-
-        api.local(ImpactReport.CALL, (request, _) -> report(request.user()));
+        node.api().forAllUsers().local(ImpactReport.CALL, (request, _) -> report(request.user()));
     }
 
     CompletableFuture<FaultTolerance> faultTolerance() {
@@ -143,11 +139,6 @@ final class ImpactSurvey implements RunningComponent {
                 name,
                 _ -> true,
                 _ -> Impact.unknown(reason + " on " + cluster.self().node()));
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     @Override

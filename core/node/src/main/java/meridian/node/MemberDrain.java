@@ -1,7 +1,5 @@
 package meridian.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +13,10 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
 import meridian.component.RunningComponent;
-import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** The part of {@code meridian member remove} that makes all components hand a member's replicas over. */
-public final class MemberDrain {
-    /** Takes {@code {"node": NAME}}, and returns {@code {"pending": [LINE]}}. The command repeats it until nothing is pending. */
-    public static final String OPERATION = "drain-member";
+final class MemberDrain {
 
     private static final Rpc.Spec<String, Progress> PROGRESS =
             Rpc.Spec.of("drain-progress", String.class, Progress.class);
@@ -42,14 +37,7 @@ public final class MemberDrain {
         this.progress = cluster.rpc(PROGRESS, name -> progressHere(new NodeId(name)));
     }
 
-    JsonNode poll(JsonNode request) throws InterruptedException, ExecutionException {
-        NodeId member = new NodeId(request.path("node").asText());
-        ObjectNode response = Json.object();
-        pending(member).forEach(response.putArray("pending")::add);
-        return response;
-    }
-
-    private Set<String> pending(NodeId member) throws InterruptedException, ExecutionException {
+    Set<String> pending(NodeId member) throws InterruptedException, ExecutionException {
         if (cluster.nodes(each -> !each.draining() && !each.node().equals(member))
                 .isEmpty()) {
             throw new Refusal("No other member can take over from " + member + ".");

@@ -1,6 +1,5 @@
 package meridian.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.netty.handler.ssl.SslContext;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -39,14 +38,16 @@ import meridian.component.Listeners;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeSettings;
-import meridian.component.Operations;
 import meridian.component.PendingRestore;
 import meridian.component.RunningComponent;
-import meridian.component.application.ApplicationApi;
+import meridian.component.api.Api;
+import meridian.component.api.ClusterLocks;
+import meridian.component.api.Endpoints;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.net.TransportConfig;
 import meridian.net.TransportSecurity;
+import meridian.node.application.Applications;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
 import meridian.raft.log.DamagedLog;
@@ -54,7 +55,6 @@ import meridian.server.AdminHandler;
 import meridian.server.CarrierGuard;
 import meridian.server.EventLoops;
 import meridian.server.HttpServer;
-import meridian.server.Json;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
 import meridian.server.PortOwner;
@@ -77,8 +77,8 @@ public final class Node implements AutoCloseable {
     /** With one loop, a slow client request would stall the group, even on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
 
-    /** The requests of operations may take a tenth of the heap. */
-    private static final int OPERATIONS_HEAP_SHARE = 10;
+    /** The requests of the administration API may take a tenth of the heap. */
+    private static final int API_HEAP_SHARE = 10;
 
     private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
@@ -230,20 +230,27 @@ public final class Node implements AutoCloseable {
         replicated.complete(new ComponentContext.Replicated(
                 cluster,
                 store.control(),
-                new Operations(
-                        caller -> context.access().authorizer(caller).isUnlimited(),
-                        Runtime.getRuntime().maxMemory() / OPERATIONS_HEAP_SHARE),
+                new Api(
+                        context,
+                        new ClusterLocks(cluster, store.control(), ports.randomness()),
+                        Runtime.getRuntime().maxMemory() / API_HEAP_SHARE),
                 new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
                 status));
-        new Applications(contextOf(ApplicationApi.COMPONENT)).register();
-        PortCheck.register(context, config);
+        Applications applications = new Applications(contextOf(Applications.NAME), config);
         startComponents(false);
+        keep(applications).register();
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         survey.complete(new ImpactSurvey(context, running, this::statuses));
         add(ImpactReport.COMPONENT, survey.join());
-        context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));
-
-        context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, running)::poll);
+        MemberDrain drain = new MemberDrain(cluster, running);
+        Endpoints api = context.api().forRoot();
+        api.local(
+                ClusterApi.DRAIN,
+                (_, member) -> drain.pending(new NodeId(member)).toArray(String[]::new));
+        api.audited(
+                ClusterApi.FINISH_UPGRADE,
+                (_, _) -> HttpException.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
+                        .value());
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());
         NodeMetrics.bindComponents(metrics, this::statuses);
@@ -318,14 +325,6 @@ public final class Node implements AutoCloseable {
         running = more;
     }
 
-    private static JsonNode finishUpgrade(ReplicatedStore store) {
-        return Json.object()
-                .put(
-                        "featureLevel",
-                        HttpException.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
-                                .value());
-    }
-
     /** @param known with the clock used for timestamps */
     private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
             throws InterruptedException {
@@ -345,6 +344,7 @@ public final class Node implements AutoCloseable {
 
     private void openOperatorsPort(EventLoops loops, Map<String, AdminHandler> pages) {
         Map<String, AdminHandler> all = new HashMap<>(pages);
+        all.putAll(context().api().pages());
         running.forEach((name, component) -> {
             component.pages().forEach((request, page) -> all.put(request.replaceFirst(" ", " /api/" + name), page));
             all.putAll(component.pagesByPath());

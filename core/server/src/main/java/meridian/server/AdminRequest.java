@@ -42,23 +42,26 @@ public record AdminRequest(
         headers = Map.copyOf(headers);
     }
 
-    /** @throws IllegalArgumentException if the path is not encoded correctly */
     static AdminRequest of(HttpRequest request, Bytes body, Listener.Client client) {
-        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-        Map<String, String> headers = new HashMap<>();
-        request.headers()
-                .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
-        return new AdminRequest(
-                request.method().name(),
-                uri.path(),
-                uri.rawQuery(),
+        return of(
+                request,
                 body,
-                headers,
                 client.channel().remoteAddress() instanceof InetSocketAddress remote
                         ? remote.getAddress().getHostAddress()
                         : "",
                 client.channel().pipeline().get(SslHandler.class) != null,
                 client.certificateName());
+    }
+
+    /** @throws IllegalArgumentException if the path is not encoded correctly */
+    public static AdminRequest of(
+            HttpRequest request, Bytes body, String from, boolean secure, Optional<String> certified) {
+        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+        Map<String, String> headers = new HashMap<>();
+        request.headers()
+                .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+        return new AdminRequest(
+                request.method().name(), uri.path(), uri.rawQuery(), body, headers, from, secure, certified);
     }
 
     /** Estimates the bytes of memory that the request occupies. */

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import meridian.base.Address;
 
 /** Protection against web pages that use a port through the user's browser. */
-final class CrossSite {
+public final class CrossSite {
     private static final Pattern LOOPBACK = Pattern.compile("127(\\.[0-9]{1,3}){3}");
 
     private CrossSite() {}
@@ -16,7 +16,7 @@ final class CrossSite {
      * anything: its owner can point it to this machine (DNS rebinding). So without client certificates, only names that
      * cannot belong to others are accepted.
      */
-    static boolean isFromAnotherSite(HttpHeaders headers, boolean onLoopback) {
+    public static boolean isFromAnotherSite(HttpHeaders headers, boolean onLoopback) {
         String host = headers.get(HttpHeaderNames.HOST, "");
         String origin = headers.get(HttpHeaderNames.ORIGIN);
         boolean isForeignPage =

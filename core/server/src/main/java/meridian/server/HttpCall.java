@@ -91,7 +91,7 @@ public final class HttpCall {
             throw new IOException(
                     e.getCause() instanceof ConnectException
                             ? "failed to connect to " + url.getAuthority()
-                            : Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                            : Tasks.messageOf(e),
                     e);
         } catch (TimeoutException _) {
             throw new HttpTimeoutException("no response within " + timeout.toMillis() + " ms");

@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -202,10 +201,7 @@ public final class Supervisor implements AutoCloseable {
             } catch (ExecutionException e) {
                 Exit.Reason reason =
                         process.waitFor(Duration.ofMillis(LAST_LINES_MILLIS)) ? reasonOf(process) : Exit.Reason.ABORTED;
-                return withLastLogLine(
-                        reason,
-                        String.valueOf(
-                                Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                return withLastLogLine(reason, Tasks.messageOf(e));
             } finally {
                 // Unlike the process, its handle leaves the streams open.
                 process.toHandle().destroyForcibly();

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -211,7 +212,7 @@ public final class Tasks {
     }
 
     /** The exceptions that Meridian and its libraries declare are thrown on purpose. Most of those in the JDK are not. */
-    static boolean isBug(Throwable error) {
+    public static boolean isBug(Throwable error) {
         Throwable cause = error.getCause();
         if (cause != null
                 && (error instanceof CompletionException
@@ -224,6 +225,19 @@ public final class Tasks {
                 || (error instanceof RuntimeException
                         && error.getClass().getName().startsWith("java.")
                         && EXPECTED.stream().noneMatch(type -> type.isInstance(error)));
+    }
+
+    /** Returns the message of a failure without the wrapping that futures add. A timeout and some other exceptions have none of their own. */
+    public static String messageOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)) {
+            return messageOf(cause);
+        }
+        return Objects.requireNonNullElse(
+                failure.getMessage(),
+                failure instanceof TimeoutException
+                        ? "it timed out"
+                        : failure.getClass().getSimpleName());
     }
 
     /** Returns the number of exceptions in this process that indicate a bug. */

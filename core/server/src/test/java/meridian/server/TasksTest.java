@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -113,5 +115,15 @@ class TasksTest {
                         new DecoderException(new IndexOutOfBoundsException()),
                         new CompletionException(new AssertionError())))
                 .allMatch(Tasks::isBug);
+    }
+
+    @Test
+    void a_failure_without_a_message_is_still_described() {
+        assertThat(Tasks.messageOf(new ExecutionException(new TimeoutException())))
+                .isEqualTo("it timed out");
+        assertThat(Tasks.messageOf(new CompletionException(new IllegalStateException())))
+                .isEqualTo("IllegalStateException");
+        assertThat(Tasks.messageOf(new ExecutionException(new IOException("disk full"))))
+                .isEqualTo("disk full");
     }
 }

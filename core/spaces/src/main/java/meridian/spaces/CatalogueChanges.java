@@ -1,6 +1,6 @@
 package meridian.spaces;
 
-import static meridian.component.application.Declaration.require;
+import static meridian.component.api.Declaration.require;
 
 import java.util.ArrayList;
 import java.util.Collection;
@@ -126,7 +126,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
 
     Optional<String> splitObstacle(Group shard, SpaceHealth survey) {
         if (!survey.catalogue().isSettled(shard)) {
-            return Optional.of("shard " + shard.number() + " " + Spaces.UNSETTLED);
+            return Optional.of("shard " + shard.number() + " is still starting, splitting or moving");
         }
         return shard.voters().stream()
                 .filter(node -> survey.progress(shard.number(), node).isEmpty())

@@ -30,8 +30,6 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
-import meridian.component.application.Quota;
 import meridian.net.Service;
 import meridian.paxos.Proposer;
 import meridian.protocol.CreateSpaceRequest;
@@ -119,13 +117,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     void start(Metrics metrics) throws InterruptedException {
         first.control().afterAccessChanges(this::spreadAccess);
-        Quota.serve(
-                new UserApi(node),
-                QUOTA,
-                () -> new Quota(
-                        "spaces.max",
-                        changes.config().max(),
-                        first.catalogue().spaces().size()));
+        new SpaceResource(this, first, changes.config(), node).register();
         metrics.observe(this::overview)
                 .gauge(
                         "meridian.spaces",
@@ -402,7 +394,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     private SpacesStatus overview() {
-        return new SpacesStatus(host, host.health(), node.cluster().nodes(ClusterMember::isAlive));
+        return new SpacesStatus(
+                host,
+                host.health(),
+                node.cluster().nodes(ClusterMember::isAlive),
+                node.access().state().enabled());
     }
 
     @Override

@@ -151,63 +151,70 @@ public final class SpaceHealthText {
         };
     }
 
-    private static ObjectNode json(ShardStatus shard, SpaceStatus space) {
+    public static boolean isLedFromHome(SpaceStatus group) {
+        return leader(group)
+                .filter(leader -> leader.getRegion().equals(group.getHome()))
+                .isPresent();
+    }
+
+    private static SpaceKind.Shard status(ShardStatus shard, SpaceStatus space) {
         SpaceStatus group = shard.getGroup();
-        ObjectNode json = Json.object()
-                .put("number", shard.getNumber())
-                .put("range", range(shard, space))
-                .put("bytes", shard.getSizeBytes())
-                .put("requestsPerSecond", shard.getRequestsPerSecond())
-                .put("transactions", shard.getTransactions())
-                .put("home", group.getHome())
-                .put("leader", group.getLeader())
-                .put("activity", activity(shard));
-        nodes(group, ReplicaStatus::getVoter).forEach(json.putArray("voters")::add);
-        nodes(group, ReplicaStatus::getReady).forEach(json.putArray("ready")::add);
-        group.getWantedVotersList().forEach(json.putArray("wanted")::add);
-        return json;
+        return new SpaceKind.Shard(
+                shard.getNumber(),
+                range(shard, space),
+                shard.getSizeBytes(),
+                shard.getRequestsPerSecond(),
+                shard.getTransactions(),
+                group.getHome(),
+                group.getLeader(),
+                activity(shard),
+                nodes(group, ReplicaStatus::getVoter),
+                nodes(group, ReplicaStatus::getReady),
+                group.getWantedVotersList());
+    }
+
+    public static SpaceKind.Status status(SpaceStatus space) {
+        return new SpaceKind.Status(
+                space.getName(),
+                space.hasPaxos() ? "paxos" : "raft",
+                space.getPaxos().getEpoch(),
+                space.getPaxos().getJoint(),
+                space.getHome(),
+                space.getSurvive(),
+                space.getPort(),
+                space.getLeader(),
+                leader(space).map(ReplicaStatus::getRegion).orElse(""),
+                voters(space),
+                move(space).orElse(""),
+                space.getSpareVoters(),
+                canLose(space),
+                keepsPromise(space),
+                space.getReplicasList().stream()
+                        .map(each -> new SpaceKind.Replica(
+                                each.getNode(),
+                                each.getRegion(),
+                                each.getVoter(),
+                                each.getProposals(),
+                                each.getRounds(),
+                                each.getConflicts(),
+                                each.getFailures(),
+                                each.getReady()))
+                        .toList(),
+                space.getSharded(),
+                space.getReadLeases(),
+                space.getCopies(),
+                space.getShardsList().stream()
+                        .map(shard -> status(shard, space))
+                        .toList());
     }
 
     public static ObjectNode json(SurveyResponse survey) {
         ObjectNode json = Json.object();
-        ArrayNode spaces = json.putArray("spaces");
-        for (SpaceStatus space : survey.getSpacesList()) {
-            ObjectNode described = spaces.addObject();
-            ArrayNode replicas = described
-                    .put("name", space.getName())
-                    .put("kind", space.hasPaxos() ? "paxos" : "raft")
-                    .put("epoch", space.getPaxos().getEpoch())
-                    .put("joint", space.getPaxos().getJoint())
-                    .put("home", space.getHome())
-                    .put("survive", space.getSurvive())
-                    .put("port", space.getPort())
-                    .put("leader", space.getLeader())
-                    .put(
-                            "leaderRegion",
-                            leader(space).map(ReplicaStatus::getRegion).orElse(""))
-                    .put("voters", voters(space))
-                    .put("move", move(space).orElse(""))
-                    .put("spareVoters", space.getSpareVoters())
-                    .put("canLose", canLose(space))
-                    .put("keepsPromise", keepsPromise(space))
-                    .putArray("replicas");
-            space.getReplicasList()
-                    .forEach(each -> replicas.addObject()
-                            .put("node", each.getNode())
-                            .put("region", each.getRegion())
-                            .put("voter", each.getVoter())
-                            .put("proposals", each.getProposals())
-                            .put("rounds", each.getRounds())
-                            .put("conflicts", each.getConflicts())
-                            .put("failures", each.getFailures())
-                            .put("ready", each.getReady()));
-            ArrayNode shards = described
-                    .put("sharded", space.getSharded())
-                    .put("readLeases", space.getReadLeases())
-                    .put("copies", space.getCopies())
-                    .putArray("shards");
-            space.getShardsList().forEach(shard -> shards.add(json(shard, space)));
-        }
+        json.set(
+                "spaces",
+                Json.tree(survey.getSpacesList().stream()
+                        .map(SpaceHealthText::status)
+                        .toList()));
         ArrayNode regions = json.putArray("regions");
         for (RegionStatus region : survey.getRegionsList()) {
             ObjectNode trips = regions.addObject()

@@ -123,6 +123,10 @@ final class SpaceVerifier implements ReplicaVerifier.Groups {
     @Override
     public String name(int group) {
         Catalogue catalogue = first.catalogue();
+        if (group > 0 && first.control().access().enabled()) {
+            // The name is shown in the status, which needs no login.
+            return "group " + group;
+        }
         return group == 0
                 ? "space " + Spaces.DEFAULT
                 : catalogue

@@ -6,8 +6,6 @@ import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.command.ApiCall;
-import meridian.component.application.Quota;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
@@ -34,11 +32,6 @@ public interface Spaces {
     String NAME = "[a-z][a-z0-9-]{0,25}";
 
     int PORT_MAX = 65_000;
-
-    ApiCall<Boolean, Quota> QUOTA = Quota.call("spaces");
-
-    /** Ends the refusal of a split that can be requested again shortly. */
-    String UNSETTLED = "is still starting, splitting or moving";
 
     /**
      * Completes when the space is in the catalogue; nodes open it shortly after. An invalid request is not applied,

@@ -1,16 +1,14 @@
 package meridian.spaces;
 
 import java.util.List;
-import java.util.Optional;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.server.config.Fields;
 import meridian.spaces.command.SpaceCommand;
-import meridian.spaces.command.SpaceResource;
 
 /** Offers {@link Spaces}, and keeps the leader of each group at home. */
 public final class SpacesComponent implements Component<SpacesConfig> {
@@ -43,8 +41,8 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new SpaceResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(SpaceKind.KIND);
     }
 
     @Override

@@ -5,19 +5,25 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.ComponentStatus;
+import meridian.component.Formats;
 import meridian.component.Problem;
 import meridian.paxos.AcceptorId;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.store.shard.GroupReport;
 
-/** This node's view of whether all spaces work. */
-record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive) {
+/**
+ * This node's view of whether all spaces work.
+ *
+ * @param hidesNames whether to count spaces instead of naming them, because the status needs no login
+ */
+record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, boolean hidesNames) {
     private Optional<Replicator.Status> group(Space space) {
         return host.space(space.number()).map(open -> open.store().group());
     }
@@ -84,15 +90,11 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive) {
                 .flatMap(number -> host.group(number).stream())
                 .anyMatch(group -> group.store().age().isEmpty());
         // An anchor without a majority also affects spaces that have theirs.
-        List<String> unavailable = Stream.concat(
-                        leaderless().stream(),
-                        stalled().stream()
-                                .filter(_ -> !leaderless().isEmpty())
-                                .map(name -> "so keys stay locked in " + name))
-                .toList();
+        String locked = stalled().isEmpty() ? "" : ", so keys stay locked in " + shown(stalled());
         return degraded(
                         "no leader or majority for ",
-                        unavailable,
+                        leaderless(),
+                        locked,
                         "Reads and writes in these spaces fail until an election ends, or enough voters are back.",
                         SpacesStatus::withVoters)
                 .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.SYNCING, "catching up"))
@@ -100,35 +102,47 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive) {
                 .or(() -> degraded(
                         "keys stay locked in ",
                         stalled(),
+                        "",
                         "A transaction waits for a group that cannot be reached. Reads and writes of its keys fail until then.",
                         SpacesStatus::withVoters))
                 .or(() -> degraded(
                         "the quota is exhausted in ",
                         full(),
+                        "",
                         "Puts are refused until keys are deleted and the history is compacted.",
-                        problem -> problem.with("meridian space show " + full().getFirst(), "shows the sizes")))
+                        problem -> problem.with(
+                                "meridian space show " + (hidesNames || full().isEmpty() ? "NAME" : full().getFirst()),
+                                "shows the sizes")))
                 .or(() -> listing(ComponentStatus.State.DEGRADED, "a voter is missing in ", underReplicated()))
                 .or(() -> listing(ComponentStatus.State.DEGRADED, "voters are being added to ", growing()))
-                .or(() -> listing(
-                        ComponentStatus.State.DEGRADED,
-                        "failed to reconcile group ",
-                        host.errors().entrySet().stream()
-                                .map(each -> each.getKey() + ": " + each.getValue())
-                                .toList()))
+                .or(() -> Optional.of(new ComponentStatus(
+                                ComponentStatus.State.DEGRADED, "failed to reconcile group " + errors()))
+                        .filter(_ -> !host.errors().isEmpty()))
                 .or(() -> listing(ComponentStatus.State.READY, "", names(_ -> true)));
     }
 
-    private static Optional<ComponentStatus> listing(ComponentStatus.State state, String text, List<String> names) {
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new ComponentStatus(state, text + String.join(", ", names)));
+    /** The node's log has the errors too. */
+    private String errors() {
+        return host.errors().entrySet().stream()
+                .map(each -> each.getKey() + (hidesNames ? "" : ": " + each.getValue()))
+                .collect(Collectors.joining(", "));
     }
 
-    private static Optional<ComponentStatus> degraded(
-            String text, List<String> names, String consequence, UnaryOperator<Problem> advice) {
-        String title = Character.toUpperCase(text.charAt(0)) + text.substring(1) + String.join(", ", names);
-        return listing(ComponentStatus.State.DEGRADED, text, names)
-                .map(status -> status.with(advice.apply(Problem.critical(title, consequence))));
+    private String shown(List<String> names) {
+        return hidesNames ? Formats.count(names.size(), "space") : String.join(", ", names);
+    }
+
+    private Optional<ComponentStatus> listing(ComponentStatus.State state, String text, List<String> names) {
+        return names.isEmpty() ? Optional.empty() : Optional.of(new ComponentStatus(state, text + shown(names)));
+    }
+
+    private Optional<ComponentStatus> degraded(
+            String text, List<String> names, String ending, String consequence, UnaryOperator<Problem> advice) {
+        String summary = text + shown(names) + ending;
+        Problem problem =
+                Problem.critical(Character.toUpperCase(summary.charAt(0)) + summary.substring(1), consequence);
+        return Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, summary).with(advice.apply(problem)))
+                .filter(_ -> !names.isEmpty());
     }
 
     private static Problem withVoters(Problem problem) {

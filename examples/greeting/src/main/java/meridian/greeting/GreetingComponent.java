@@ -2,6 +2,7 @@ package meridian.greeting;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.command.ApiCommand;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
 import meridian.component.Component;
@@ -11,6 +12,8 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
+import meridian.component.api.ResourceCommands;
+import meridian.component.api.ResourceKind;
 import meridian.greeting.GreetingService.Details;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
@@ -71,8 +74,20 @@ public final class GreetingComponent implements Component<PortConfig> {
     }
 
     @Override
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(Greetings.KIND);
+    }
+
+    /** Without the sixth command, the default of this method would do. */
+    @Override
     public List<CommandEntry> commands() {
-        return List.of(CommandEntry.of("greetings", () -> new TotalCommand()));
+        return List.of(ResourceCommands.group(
+                Greetings.KIND,
+                ApiCommand.read(
+                        "total",
+                        GreetingService.TOTAL_CALL,
+                        "greeting total",
+                        (total, screen) -> screen.print(total.toString()))));
     }
 
     @Override

@@ -13,6 +13,7 @@ import meridian.base.KeyRange;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
+import meridian.command.ApiCall;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
@@ -20,17 +21,18 @@ import meridian.component.RunningComponent;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
-import meridian.server.Json;
 import meridian.server.PortConfig;
 import meridian.store.KeyValue;
 import meridian.store.Reply;
 
 /** The component on one node. Greetings are in its system state. The leader collects the nodes' counters, and stores their sum. */
 final class GreetingService implements RunningComponent {
+    static final ApiCall<ApiCall.None, Long> TOTAL_CALL =
+            ApiCall.of("GET greeting/total", "Shows how many greetings the running nodes have served.", Long.class);
+
     private static final Rpc.Spec<Boolean, Details> COUNT = Rpc.Spec.of("greeting-count", Boolean.class, Details.class);
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
     private static final int CONNECTIONS_MAX = 128;
-    private static final String TEXTS = "texts";
     private static final Bytes TOTAL = Bytes.utf8("total");
 
     private final NodeContext node;
@@ -52,7 +54,8 @@ final class GreetingService implements RunningComponent {
         this.server = new HttpServer(
                 node.listeners().bind(port, CONNECTIONS_MAX), Map.of("GET /*", this::get, "PUT /*", this::put));
         node.jobs().onLeader("count", COUNT_INTERVAL, _ -> storeTotal());
-        node.operations().handle(TotalCommand.OPERATION, _ -> Json.object().put("total", total().toUtf8()));
+        node.api().serve(new Greetings(node.state()));
+        node.api().forRoot().read(TOTAL_CALL, (_, _) -> Long.valueOf(total().toUtf8()));
     }
 
     private AdminResponse get(AdminRequest request) {
@@ -93,7 +96,7 @@ final class GreetingService implements RunningComponent {
                         .isEmpty();
         try {
             return permitted
-                    ? handler.apply(Bytes.utf8(TEXTS + request.path()))
+                    ? handler.apply(Greetings.key(request.path().substring(1)))
                     : AdminResponse.text(AdminResponse.FORBIDDEN, "Permission denied.");
         } catch (SystemState.Unavailable e) {
             return AdminResponse.text(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()));
@@ -126,7 +129,7 @@ final class GreetingService implements RunningComponent {
                         complete ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
                         server.address() + (complete ? "" : ": a replica is missing"))
                 .withDetails(details());
-        boolean empty = node.state().scan(KeyRange.prefix(Bytes.utf8(TEXTS)), 1).isEmpty();
+        boolean empty = node.state().scan(KeyRange.prefix(Greetings.key("")), 1).isEmpty();
         return Optional.of(
                 empty ? status.with(Problem.advice("There is no greeting", "Store one with PUT /NAME.")) : status);
     }

@@ -13,6 +13,7 @@ import meridian.cli.local.NodeFile;
 import meridian.component.Component;
 import meridian.node.ConfigGuide;
 import meridian.terminal.ClusterCommands;
+import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AutoClose;
@@ -63,7 +64,7 @@ class GreetingTest {
         for (int node = 0; node < 3; node++) {
             assertThat(client(node).send("GET", "en", "").body()).isEqualTo("hello");
         }
-        commands.until("greetings", "^3\\b");
+        commands.until("greeting total", "^3\\b");
         assertThat(commands.done("status")).containsPattern("greeting +ready +n2 +127.0.0.1:" + (base + 13));
     }
 
@@ -93,6 +94,26 @@ class GreetingTest {
     @Test
     void the_guide_and_the_help_have_it() {
         assertThat(ConfigGuide.markdown(COMPONENTS)).contains("## greeting", "### `greeting.listen`", "127.0.0.1:7070");
-        assertThat(commands.done("--help")).contains("Shows how many greetings");
+        assertThat(commands.done("--help")).contains("Manages greetings.");
+    }
+
+    @Test
+    void one_declaration_yields_commands_endpoints_a_section_and_schemas() {
+        commands.done("greeting create fr --text salut");
+        commands.done("greeting set fr --text bonjour");
+        commands.pipe(
+                "{name: site, home: %s, survive: none, greetings: {de: {text: hallo}}}"
+                        .formatted(cluster.node(0).locality().region()),
+                "apply",
+                "-f",
+                "-");
+
+        assertThat(commands.done("greeting list")).containsPattern("de +hallo").containsPattern("fr +bonjour");
+        assertThat(Http.get(cluster.port(1, "client"), "/api/v1/greetings/de").body())
+                .contains("\"text\":\"hallo\"");
+        assertThat(Http.get(cluster.port(1, "client"), "/api/v1/openapi.json").body())
+                .contains("\"GreetingSpec\"");
+        commands.done("greeting delete fr");
+        assertThat(commands.fails("greeting show fr")).contains("Greeting \"fr\" does not exist.");
     }
 }

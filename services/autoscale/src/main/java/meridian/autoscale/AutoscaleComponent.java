@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.autoscale.RunningAutoscale.Details;
 import meridian.autoscale.command.ScaleCommands;
-import meridian.autoscale.command.TargetResource;
 import meridian.autoscale.process.Agent;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
@@ -13,7 +12,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.server.config.Fields;
 
 /** Scales processes, Kubernetes workloads, pipelines and machines with their load. */
@@ -51,8 +50,8 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new TargetResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(TargetKind.KIND);
     }
 
     @Override

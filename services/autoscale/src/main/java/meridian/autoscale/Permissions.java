@@ -12,7 +12,8 @@ import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.base.Bytes;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
+import meridian.component.api.Denials;
+import meridian.component.api.Request;
 
 /** What the owner of a target must be allowed to do: when applying it, and for as long as it is scaled. */
 final class Permissions {
@@ -23,15 +24,15 @@ final class Permissions {
 
     static Optional<String> ownerDenial(NodeContext node, ScaleState.Entry entry) {
         String owner = entry.definition().owner();
-        return denial(node.access().authorizer(UserApi.callerOf(owner)), entry.target())
+        return denial(node.access().authorizer(Request.callerOf(owner)), entry.target())
                 .map(missing -> "its owner is " + owner + ". " + missing
                         + " Another user can take it over with `meridian scale apply`.");
     }
 
     /** A process can read the node's keys, or the tokens of the other instances. */
     static Optional<String> denial(Authorizer user, Target target) {
-        return UserApi.denial(user, of(target))
-                .or(() -> UserApi.ownerDenial(user, "the process driver")
+        return Denials.of(user, of(target))
+                .or(() -> Denials.ofOwner(user, "the process driver")
                         .filter(_ -> target.workload() instanceof ProcessSpec));
     }
 

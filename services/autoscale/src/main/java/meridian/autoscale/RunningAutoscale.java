@@ -17,8 +17,6 @@ import meridian.component.Problem;
 import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
-import meridian.server.AdminHandler;
 import meridian.server.MetricSource;
 import meridian.server.Tasks;
 
@@ -26,14 +24,13 @@ import meridian.server.Tasks;
 final class RunningAutoscale implements RunningComponent {
     private final Resources resources;
     private final Controllers controllers;
-    private final UserApi api;
 
     record Details(int targets, int instances) {}
 
     RunningAutoscale(AutoscaleConfig config, NodeContext node) {
         this.resources = Resources.of(node, config);
         this.controllers = new Controllers(resources);
-        this.api = new ScaleOperations(resources, controllers, config).register();
+        new ScaleOperations(resources, controllers, config).register();
         MetricSource<List<Condition.State>> metrics = node.metrics()
                 .observe(controllers::states)
                 .gauge(
@@ -114,11 +111,6 @@ final class RunningAutoscale implements RunningComponent {
                         .when(left.stream()
                                 .allMatch(live -> live.ready() == null
                                         || live.condition().state().isFailing()));
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     @Override

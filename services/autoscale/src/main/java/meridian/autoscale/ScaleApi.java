@@ -1,46 +1,75 @@
 package meridian.autoscale;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.policy.Reading;
 import meridian.command.ApiCall;
-import meridian.component.application.Quota;
-import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** The operations behind {@code meridian scale} and the console's page. */
+/** The actions on targets, besides those of {@link TargetKind}, and the records of their status. */
 public final class ScaleApi {
-    public static final ApiCall<String, Applied> APPLY = call("apply", String.class, Applied.class);
-    public static final ApiCall<Declared, Problem[]> CHECK = call("check", Declared.class, Problem[].class);
-    public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);
-    public static final ApiCall<Selection, Details[]> SHOW = call("show", Selection.class, Details[].class);
-    public static final ApiCall<String, String> FILE = call("file", String.class, String.class);
-    public static final ApiCall<Resize, Boolean> SET = call("set", Resize.class, Boolean.class);
-    public static final ApiCall<Selection, Boolean> PAUSE = call("pause", Selection.class, Boolean.class);
-    public static final ApiCall<Selection, Boolean> RESUME = call("resume", Selection.class, Boolean.class);
-    public static final ApiCall<String, Boolean> DELETE = call("delete", String.class, Boolean.class);
-    public static final ApiCall<Tail, String[]> LOGS = call("logs", Tail.class, String[].class);
+    public static final ApiCall<File, Applied> APPLY = new ApiCall<>(
+            "POST targets/apply",
+            "Creates or updates a target from its file, and keeps the text.",
+            File.class,
+            Applied.class);
 
-    public static final ApiCall<Boolean, Quota> QUOTA = Quota.call(APPLY.component());
+    public static final ApiCall<String, String> FILE =
+            ApiCall.named("GET targets/{name}/file", "Returns the file that was applied.", String.class);
+
+    public static final ApiCall<Resize, Boolean> RESIZE = new ApiCall<>(
+            "POST targets/{name}/resize",
+            "Sets a target's size, and pauses its autoscaling.",
+            Resize.class,
+            Boolean.class);
+
+    public static final ApiCall<Selection, Boolean> PAUSE = new ApiCall<>(
+            "POST targets/{name}/pause",
+            "Keeps a target at its current size. Failed instances are still replaced.",
+            Selection.class,
+            Boolean.class);
+
+    public static final ApiCall<Selection, Boolean> RESUME = new ApiCall<>(
+            "POST targets/{name}/resume", "Resumes a target's autoscaling.", Selection.class, Boolean.class);
+
+    public static final ApiCall<Tail, String[]> LOGS = new ApiCall<>(
+            "GET targets/{name}/logs",
+            "Returns the newest output of a target's processes.",
+            Tail.class,
+            String[].class);
+
+    private static final String REGION = "Only in this region (default: all).";
 
     private ScaleApi() {}
 
-    private static <Q, R> ApiCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
-        return new ApiCall<>("autoscale", name, request, response);
-    }
-
-    /** @param account the user of the target's application, which may not exist yet */
-    public record Declared(String text, String account) {}
+    /** If {@code home} or {@code survive} is set, they choose the target's regions. */
+    public record File(
+            String text, @Nullable String home, @Nullable String survive) {}
 
     public record Applied(String name, List<String> regions, boolean created, boolean paused) {}
 
-    /** @param region null for all of the target's */
-    public record Selection(String name, @Nullable String region) {}
+    public record Selection(
+            String name,
+            @JsonPropertyDescription(REGION) @Nullable String region) {}
 
-    public record Resize(Selection selection, int size) {}
+    public record Resize(
+            String name,
 
-    public record Tail(String name, int lines) {}
+            @JsonPropertyDescription("From the target's min to its max.")
+            int size,
+
+            @JsonPropertyDescription(REGION) @Nullable String region) {}
+
+    public record Tail(
+            String name,
+
+            @JsonPropertyDescription("At most this many (default: 200).") @Nullable
+            Integer lines) {}
+
+    /** @param regions in a list, they lack the instances, signals and decisions */
+    public record Regions(List<Details> regions) {}
 
     /** A target in one region. Sizes are null while they are unknown. */
     public record Status(

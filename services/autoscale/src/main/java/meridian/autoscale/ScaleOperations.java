@@ -1,7 +1,8 @@
 package meridian.autoscale;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -9,7 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.access.Access;
+import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Policy;
@@ -22,15 +26,25 @@ import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.cluster.Rpc;
 import meridian.cluster.Table;
+import meridian.cluster.VoterPlacement;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
-import meridian.component.application.Quota;
+import meridian.component.api.Change;
+import meridian.component.api.Declaration;
+import meridian.component.api.Denials;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.Item;
+import meridian.component.api.PlacementOptions;
+import meridian.component.api.Quota;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
 import meridian.server.Refusal;
-import meridian.server.config.InvalidConfigException;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.YamlTree;
 
-/** Authorizes and executes the calls of {@link ScaleApi}. */
-final class ScaleOperations {
+/** Serves {@link TargetKind} and {@link ScaleApi}. */
+final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> {
+    private static final int LOG_LINES = 200;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final NodeContext node;
@@ -56,39 +70,100 @@ final class ScaleOperations {
                                 resources.endpoints().names()));
     }
 
-    UserApi register() {
-        UserApi api = new UserApi(node, Permissions.SCALE);
-        api.audited(ScaleApi.APPLY, this::apply);
-        api.read(
-                ScaleApi.CHECK,
-                (request, declared) -> InvalidConfigException.collect(
-                        () -> check(request, declared.text(), Set.of(declared.account()))));
-        api.audited(ScaleApi.SET, this::set);
+    void register() {
+        node.api().serve(this);
+        var api = node.api().forUsersOf(Permissions.SCALE);
+        api.audited(ScaleApi.APPLY, (request, file) -> apply(request, placed(file)));
+        api.audited(ScaleApi.RESIZE, this::set);
         api.audited(
                 ScaleApi.PAUSE,
                 (request, selection) -> change(request, selection, (_, _, pool) -> pool.withPaused(true)));
         api.audited(
                 ScaleApi.RESUME,
                 (request, selection) -> change(request, selection, (_, _, pool) -> pool.withPaused(false)));
-        api.audited(ScaleApi.DELETE, this::delete);
-        api.read(ScaleApi.LIST, (request, _) -> list(request));
-        api.read(ScaleApi.SHOW, this::show);
-        Quota.serve(
-                api,
-                ScaleApi.QUOTA,
-                () -> new Quota("autoscale.targets-max", targetsMax, state.all().size()));
-        // A process's environment may contain secrets.
         api.read(
                 ScaleApi.FILE,
                 (request, name) ->
                         find(request, Action.ADMIN, name).definition().text());
         api.read(ScaleApi.LOGS, this::logs);
-        return api;
     }
 
-    private ScaleState.Entry find(UserApi.Request request, Action action, String name) {
+    @Override
+    public TargetKind kind() {
+        return TargetKind.KIND;
+    }
+
+    /** Reading the spec needs more than changing it, because a process's environment may contain secrets. */
+    @Override
+    public Optional<String> denial(Authorizer user, Use use, String name) {
+        Action needed =
+                switch (use) {
+                    case SEE -> Action.READ;
+                    case PUT -> Action.WRITE;
+                    case READ_SPEC, DELETE -> Action.ADMIN;
+                };
+        return Denials.of(user, Permissions.SCALE, needed, name);
+    }
+
+    @Override
+    public Collection<String> names() {
+        return state.all().stream().map(ScaleState.Entry::name).toList();
+    }
+
+    @Override
+    public Optional<EmbeddedFile> find(String name) {
+        return state.find(name).map(ScaleOperations::file);
+    }
+
+    private static EmbeddedFile file(ScaleState.Entry entry) {
+        return EmbeddedFile.parse(entry.definition().text()).withDefault(TargetKind.REGIONS, entry.regions());
+    }
+
+    @Override
+    public EmbeddedFile complete(EmbeddedFile wanted, Optional<EmbeddedFile> current) {
+        return current.map(old -> old.settings().get(TargetKind.REGIONS))
+                .map(regions -> wanted.withDefault(TargetKind.REGIONS, regions))
+                .orElse(wanted);
+    }
+
+    @Override
+    public Optional<Quota> quota() {
+        return Optional.of(
+                new Quota("autoscale.targets-max", targetsMax, state.all().size()));
+    }
+
+    @Override
+    public void check(Request request, Change<EmbeddedFile> change) {
+        var _ = check(request, change.wanted().text(change.name()), change.accounts());
+    }
+
+    @Override
+    public void apply(Request request, Change<EmbeddedFile> change) {
+        apply(request, change.wanted().text(change.name()));
+    }
+
+    private String placed(ScaleApi.File file) {
+        if (file.home() == null && file.survive() == null) {
+            return file.text();
+        }
+        Target target = Target.parse(file.text());
+        if (!(target.workload() instanceof ProcessSpec)) {
+            Refusal.unless(file.survive() == null, "Only the process driver places instances: remove --survive.");
+            return YamlTree.withKey(
+                    file.text(),
+                    TargetKind.REGIONS,
+                    Stream.ofNullable(file.home()).toList());
+        }
+        Declaration declaration =
+                Declaration.ofNew(node.cluster(), target.name(), PlacementOptions.keys(file.home(), file.survive()));
+        VoterPlacement placement = ConfigFile.readUntrusted(declaration.yaml(), declaration::placement);
+        return YamlTree.withKey(
+                file.text(), TargetKind.REGIONS, TargetKind.regions(target, placement, declaration.sites()));
+    }
+
+    private ScaleState.Entry find(Request request, Action action, String name) {
         request.require(Permissions.SCALE, action, name);
-        return state.find(name).orElseThrow(() -> new Refusal("There is no target \"" + name + "\"."));
+        return state.find(name).orElseThrow(() -> Refusal.notFound("target", name));
     }
 
     private static List<String> regions(ScaleState.Entry entry, ScaleApi.Selection selection) {
@@ -100,11 +175,8 @@ final class ScaleOperations {
     }
 
     /** @param newUsers those that will be created before the target */
-    private ScaleState.Entry check(UserApi.Request request, String text, Set<String> newUsers) {
-        request.require(
-                "",
-                Optional.of("Permission denied: a role must grant `write NAME --on scale`.")
-                        .filter(_ -> !request.user().hasAny(Permissions.SCALE)));
+    private ScaleState.Entry check(Request request, String text, Set<String> newUsers) {
+
         Target target = Target.parse(text);
         String name = target.name();
         request.require(name, Permissions.denial(request.user(), target));
@@ -139,7 +211,7 @@ final class ScaleOperations {
         return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions), target);
     }
 
-    private ScaleApi.Applied apply(UserApi.Request request, String text) {
+    private ScaleApi.Applied apply(Request request, String text) {
         ScaleState.Entry entry = check(request, text, Set.of());
         boolean created = state.find(entry.name()).isEmpty();
         boolean paused = node.state().transact(txn -> {
@@ -218,9 +290,8 @@ final class ScaleOperations {
                 "another target scales it already");
     }
 
-    private boolean set(UserApi.Request request, ScaleApi.Resize resize) {
-        Policy policy =
-                find(request, Action.WRITE, resize.selection().name()).target().policy();
+    private boolean set(Request request, ScaleApi.Resize resize) {
+        Policy policy = find(request, Action.WRITE, resize.name()).target().policy();
         if (resize.size() < policy.min() || resize.size() > policy.max()) {
             throw new Refusal("The size must be from " + policy.min() + " to " + policy.max()
                     + "; change min or max in the file first.");
@@ -228,7 +299,7 @@ final class ScaleOperations {
         String reason = "set by " + (request.owner().isEmpty() ? "a user" : request.owner());
         return change(
                 request,
-                resize.selection(),
+                new ScaleApi.Selection(resize.name(), resize.region()),
                 (txn, rows, pool) -> rows.record(
                         txn,
                         pool.withPaused(true),
@@ -243,11 +314,11 @@ final class ScaleOperations {
                                 0)));
     }
 
-    private interface Change {
+    private interface PoolChange {
         Pool apply(Table.Txn txn, ScaleState.Rows rows, Pool pool);
     }
 
-    private boolean change(UserApi.Request request, ScaleApi.Selection selection, Change change) {
+    private boolean change(Request request, ScaleApi.Selection selection, PoolChange change) {
         ScaleState.Entry entry = find(request, Action.WRITE, selection.name());
         Permissions.ownerDenial(node, entry).ifPresent(reason -> {
             throw new Refusal("Target \"" + entry.name() + "\" is not scaled: " + reason);
@@ -271,41 +342,50 @@ final class ScaleOperations {
         return true;
     }
 
-    private boolean delete(UserApi.Request request, String name) {
-        find(request, Action.ADMIN, name);
+    @Override
+    public void delete(Request request, String name) {
         node.state().update(txn -> {
             deleteRegions(txn, name, List.of());
             state.definition(name).delete(txn);
         });
-        return true;
     }
 
-    private ScaleApi.Status[] list(UserApi.Request request) {
-        List<Supplier<ScaleApi.Status>> requested = new ArrayList<>();
-        for (ScaleState.Entry entry : state.all()) {
-            if (request.may(Permissions.SCALE, Action.READ, entry.name())) {
-                entry.regions().forEach(region -> {
-                    CompletableFuture<ScaleApi.Live> live = controllers.live(entry.name(), region, false);
-                    requested.add(() -> status(entry.target(), region, live.join()));
-                });
-            }
-        }
-        return requested.stream().map(Supplier::get).toArray(ScaleApi.Status[]::new);
+    @Override
+    public List<Item<ScaleApi.Regions>> describe(Request request, List<String> names) {
+        // All controllers are asked before the first response is awaited.
+        Map<ScaleState.Entry, Supplier<ScaleApi.Regions>> requested = new LinkedHashMap<>();
+        names.forEach(name -> state.find(name).ifPresent(entry -> requested.put(entry, observe(entry, false))));
+        return requested.entrySet().stream()
+                .map(each -> kind().item(
+                                each.getKey().name(),
+                                file(each.getKey()),
+                                each.getValue().get()))
+                .toList();
     }
 
-    private ScaleApi.Details[] show(UserApi.Request request, ScaleApi.Selection selection) {
-        ScaleState.Entry entry = find(request, Action.READ, selection.name());
-        return regions(entry, selection).stream()
-                .map(region -> {
-                    ScaleApi.Live live =
-                            controllers.live(entry.name(), region, true).join();
-                    return new ScaleApi.Details(
-                            status(entry.target(), region, live),
-                            entry.definition().owner(),
-                            live,
-                            state.rows(entry.name(), region).decisions());
-                })
-                .toArray(ScaleApi.Details[]::new);
+    @Override
+    public ScaleApi.Regions status(Request request, String name) {
+        return observe(state.find(name).orElseThrow(() -> Refusal.notFound("target", name)), true)
+                .get();
+    }
+
+    private Supplier<ScaleApi.Regions> observe(ScaleState.Entry entry, boolean detailed) {
+        List<CompletableFuture<ScaleApi.Live>> requested = entry.regions().stream()
+                .map(region -> controllers.live(entry.name(), region, detailed))
+                .toList();
+        return () -> new ScaleApi.Regions(IntStream.range(0, requested.size())
+                .mapToObj(i -> new ScaleApi.Details(
+                        status(
+                                entry.target(),
+                                entry.regions().get(i),
+                                requested.get(i).join()),
+                        entry.definition().owner(),
+                        requested.get(i).join(),
+                        detailed
+                                ? state.rows(entry.name(), entry.regions().get(i))
+                                        .decisions()
+                                : List.of()))
+                .toList());
     }
 
     private ScaleApi.Status status(Target target, String region, ScaleApi.Live live) {
@@ -323,10 +403,11 @@ final class ScaleOperations {
                 pool.controller());
     }
 
-    private String[] logs(UserApi.Request request, ScaleApi.Tail tail) {
+    private String[] logs(Request request, ScaleApi.Tail tail) {
         if (!(find(request, Action.READ, tail.name()).target().workload() instanceof ProcessSpec)) {
             throw new Refusal("Only the process driver keeps logs.");
         }
-        return logs.read(tail.name(), tail.lines()).toArray(String[]::new);
+        return logs.read(tail.name(), Objects.requireNonNullElse(tail.lines(), LOG_LINES))
+                .toArray(String[]::new);
     }
 }

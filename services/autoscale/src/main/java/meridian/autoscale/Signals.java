@@ -23,7 +23,7 @@ import meridian.cluster.Job;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
 import meridian.component.Topics;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.server.Refusal;
 
 /** Reads the signals of a target. Those of other systems are polled by their own jobs, so that a slow one delays no decision. */
@@ -72,7 +72,7 @@ final class Signals implements AutoCloseable {
             case LIST ->
                 polled(signal, POLL_INTERVAL_MIN, () -> (double) resources
                         .use(CacheClient.class, "the cache")
-                        .listLength(UserApi.callerOf(entry.definition().owner()), subject));
+                        .listLength(Request.callerOf(entry.definition().owner()), subject));
             case PROMQL -> polled(signal, QUERY_INTERVAL_MIN, () -> query(signal));
         };
     }

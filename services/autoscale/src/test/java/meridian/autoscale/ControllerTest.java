@@ -97,9 +97,9 @@ class ControllerTest {
     @Test
     void a_size_that_was_set_stays_until_the_target_is_resumed() {
         scale.apply(Cloud.TARGET, Cloud.QUERY, ScaleCluster.QUICK);
-        assertThat(commands.fails("scale set shop 10")).contains("from 1 to 9");
+        assertThat(commands.fails("scale resize shop 10")).contains("from 1 to 9");
 
-        commands.done("scale set shop 2");
+        commands.done("scale resize shop 2");
         scale.awaitSize(2, "paused +the policy recommends 3");
 
         commands.done("scale resume shop");
@@ -139,9 +139,10 @@ class ControllerTest {
             assertThat(commands.done("scale list --user anna")).doesNotContain("shop");
             for (String line : List.of(
                     "show shop",
-                    "show shop --file",
+                    "file shop",
                     "logs shop",
-                    "set shop 2",
+                    "resize shop 2",
+                    "set shop --max 3",
                     "pause shop",
                     "resume shop",
                     "delete shop",
@@ -161,7 +162,7 @@ class ControllerTest {
             commands.done("user revoke anna clerk --user root");
 
             commands.until("scale list --user root", "permission-denied +its owner is anna");
-            assertThat(commands.fails("scale set shop 2 --user root")).contains("take it over");
+            assertThat(commands.fails("scale resize shop 2 --user root")).contains("take it over");
         } finally {
             commands.disableAccessControl();
         }

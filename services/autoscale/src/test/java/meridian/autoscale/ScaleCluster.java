@@ -2,6 +2,7 @@ package meridian.autoscale;
 
 import static meridian.testkit.Await.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import meridian.autoscale.driver.InstanceStatus;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.cache.CacheComponent;
-import meridian.cluster.Rpc;
 import meridian.command.HttpJson;
 import meridian.edge.GatewayComponent;
 import meridian.kafka.KafkaComponent;
@@ -112,10 +112,9 @@ final class ScaleCluster implements AutoCloseable {
 
     /** In its first region. */
     ScaleApi.Details show() {
-        return Rpc.Codec.json(ScaleApi.Details[].class)
-                .decode()
-                .apply(Bytes.utf8(commands.done("scale show shop --output json"))
-                        .array())[0];
+        JsonNode item =
+                Json.decode(Bytes.utf8(commands.done("scale show shop -o json")).array(), JsonNode.class);
+        return Json.MAPPER.convertValue(item.at("/status/regions/0"), ScaleApi.Details.class);
     }
 
     List<InstanceStatus> instances() {

@@ -1,5 +1,6 @@
 package meridian.backup;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import meridian.backup.repository.Manifest;
 import meridian.command.ApiCall;
@@ -7,17 +8,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations of the commands and the console. All require root. */
 public final class BackupApi {
-    /** The request says whether the backup is a full one. Returns the id of its task. */
-    public static final ApiCall<Boolean, String> START = new ApiCall<>("backup", "start", Boolean.class, String.class);
+    public static final ApiCall<Start, String> START = new ApiCall<>(
+            "POST backups/start", "Begins a backup, and returns the id of its task.", Start.class, String.class);
 
-    public static final ApiCall<RestoreItem, String> RESTORE =
-            new ApiCall<>("backup", "restore", RestoreItem.class, String.class);
-    public static final ApiCall<Boolean, Boolean> CANCEL =
-            new ApiCall<>("backup", "cancel", Boolean.class, Boolean.class);
-    public static final ApiCall<Boolean, Status> STATUS =
-            new ApiCall<>("backup", "status", Boolean.class, Status.class);
+    public static final ApiCall<RestoreItem, String> RESTORE = new ApiCall<>(
+            "POST backups/restore-item",
+            "Begins to restore one item into the running cluster, and returns the id of its task.",
+            RestoreItem.class,
+            String.class);
+
+    public static final ApiCall<ApiCall.None, Boolean> CANCEL = ApiCall.of(
+            "POST backups/cancel",
+            "Stops the running backup or restore. What a restore has written stays.",
+            Boolean.class);
+
+    public static final ApiCall<ApiCall.None, Status> STATUS = ApiCall.of(
+            "GET backups/status",
+            "Shows the last good backup, and the progress or error of a backup or restore.",
+            Status.class);
 
     private BackupApi() {}
+
+    public record Start(
+            @JsonPropertyDescription("Upload everything again.")
+            boolean full) {}
 
     /** @param backup empty for the newest complete one */
     public record RestoreItem(String backup, String kind, String name, String as) {}

@@ -2,16 +2,14 @@ package meridian.backup;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
-import meridian.component.UserApi;
-import meridian.server.AdminHandler;
+import meridian.component.api.Denials;
+import meridian.component.api.Endpoints;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +19,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
     private final BackupState state;
     private final TaskRunner runner;
     private final BackupSchedule schedule;
-    private final UserApi api;
+
     private volatile BackupConfig config;
 
     private record Details(long lastGoodMillis, String note) {}
@@ -32,15 +30,17 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         this.state = new BackupState(node);
         this.runner = new TaskRunner(node, state, () -> config);
         this.schedule = new BackupSchedule(node, state, runner, () -> config);
-        this.api = new UserApi(node);
-        api.audited(BackupApi.START, forRoot(full -> begin(full ? Task.Kind.FULL_BACKUP : Task.Kind.BACKUP, null)));
+        Endpoints api = node.api().forRoot();
+        api.audited(
+                BackupApi.START, (_, start) -> begin(start.full() ? Task.Kind.FULL_BACKUP : Task.Kind.BACKUP, null));
         api.audited(BackupApi.RESTORE, (request, item) -> {
             // It can create the system bucket, whose objects workers and databases execute.
-            request.require("", UserApi.ownerDenial(request.user(), "a restore"));
+            request.require(
+                    item.kind() + " " + item.name() + " as " + item.as(), Denials.ofOwner(request.user(), "a restore"));
             return begin(Task.Kind.RESTORE_ITEM, item);
         });
-        api.audited(BackupApi.CANCEL, forRoot(_ -> cancel()));
-        api.local(BackupApi.STATUS, forRoot(_ -> report()));
+        api.audited(BackupApi.CANCEL, (_, _) -> cancel());
+        api.local(BackupApi.STATUS, (_, _) -> report());
         node.metrics()
                 .observe(() -> this)
                 .gauge(
@@ -53,17 +53,6 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                         each -> each.config.to().isPresent()
                                 ? each.config.every().toSeconds()
                                 : 0);
-    }
-
-    private static <Q, R> UserApi.Handler<Q, R> forRoot(Function<Q, R> handler) {
-        return (request, body) -> {
-            request.require(
-                    body instanceof BackupApi.RestoreItem item
-                            ? item.kind() + " " + item.name() + " as " + item.as()
-                            : "",
-                    request.user().admin().map(_ -> "Backups require the role root: permission denied."));
-            return handler.apply(body);
-        };
     }
 
     private String begin(Task.Kind kind, BackupApi.@Nullable RestoreItem item) {
@@ -175,11 +164,6 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                         "It is retried. Until it succeeds or is canceled, only the spaces are served.");
         return Optional.of(problem.with("meridian backup status", "shows the error"))
                 .filter(_ -> failed.kind().isBackup() || failed.running());
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     @Override

@@ -3,34 +3,27 @@ package meridian.edge;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.cluster.StateFollower;
 import meridian.cluster.SystemState;
-import meridian.command.ApiCall;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
+import meridian.component.api.Change;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
+import meridian.component.api.ResourceKind;
 import meridian.server.Refusal;
-import meridian.server.config.InvalidConfigException;
-import meridian.server.config.InvalidConfigException.Problem;
+import meridian.server.config.YamlTree;
 
 /** Stores each application's {@link GatewayFragment}. */
 final class ApplicationRoutes {
-    static final ApiCall<Boolean, All> LIST = new ApiCall<>("edge", "list-routes", Boolean.class, All.class);
-    static final ApiCall<Routes, Problem[]> CHECK =
-            new ApiCall<>("edge", "check-routes", Routes.class, Problem[].class);
-    static final ApiCall<Routes, Boolean> SET = new ApiCall<>("edge", "set-routes", Routes.class, Boolean.class);
-    static final ApiCall<String, Boolean> DELETE = new ApiCall<>("edge", "delete-routes", String.class, Boolean.class);
-
     private final NodeContext node;
     private final StoredLimits limits;
     private final SystemState state;
-
-    record Routes(String application, String text) {}
-
-    record All(Map<String, String> texts) {}
 
     ApplicationRoutes(NodeContext node, StoredLimits limits) {
         this.limits = limits;
@@ -59,28 +52,48 @@ final class ApplicationRoutes {
 
     /** @param base the configuration that the fragments are added to */
     void register(Supplier<String> base) {
-        UserApi api = new UserApi(node);
-        api.read(LIST, (request, _) -> {
-            request.requireRoot("");
-            return new All(state.texts(""));
-        });
-        api.read(CHECK, (request, routes) -> InvalidConfigException.collect(() -> check(request, routes, base)));
-        api.audited(SET, (request, routes) -> {
-            check(request, routes, base);
-            state.update(txn -> txn.put(Bytes.utf8(routes.application), Bytes.utf8(routes.text)));
-            return true;
-        });
-        api.audited(DELETE, (request, application) -> {
-            request.requireRoot(application);
-            state.update(txn -> txn.delete(Bytes.utf8(application)));
-            return true;
-        });
-    }
+        node.api().serve(new Resource<EmbeddedFile, ResourceKind.NoStatus>() {
+            @Override
+            public RoutesKind kind() {
+                return RoutesKind.KIND;
+            }
 
-    private void check(UserApi.Request request, Routes routes, Supplier<String> base) {
-        request.requireRoot(routes.application);
-        Map<String, String> all = new TreeMap<>(state.texts(""));
-        all.put(routes.application, routes.text);
-        Refusal.unless(!merge(base.get(), all.values()).listeners().isEmpty(), "the gateway has no listener");
+            @Override
+            public Collection<String> names() {
+                return state.texts("").keySet();
+            }
+
+            @Override
+            public Optional<EmbeddedFile> find(String name) {
+                return state.get(Bytes.utf8(name))
+                        .map(row -> EmbeddedFile.parse(row.value().toUtf8()));
+            }
+
+            @Override
+            public ResourceKind.NoStatus status(Request request, String name) {
+                return new ResourceKind.NoStatus();
+            }
+
+            @Override
+            public void check(Request request, Change<EmbeddedFile> change) {
+                Map<String, String> all = new TreeMap<>(state.texts(""));
+                all.put(change.name(), YamlTree.write(change.wanted().settings()));
+                Refusal.unless(!merge(base.get(), all.values()).listeners().isEmpty(), "the gateway has no listener");
+            }
+
+            @Override
+            public void apply(Request request, Change<EmbeddedFile> change) {
+                // Another application's routes may have changed since the check.
+                check(request, change);
+                state.update(txn -> txn.put(
+                        Bytes.utf8(change.name()),
+                        Bytes.utf8(YamlTree.write(change.wanted().settings()))));
+            }
+
+            @Override
+            public void delete(Request request, String name) {
+                state.update(txn -> txn.delete(Bytes.utf8(name)));
+            }
+        });
     }
 }

@@ -1,6 +1,5 @@
 package meridian.edge;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,21 +10,33 @@ import java.util.function.UnaryOperator;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
+import meridian.command.ApiCall;
 import meridian.component.HttpException;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.cache.Purge;
 import meridian.edge.cache.StoredObject;
+import meridian.edge.purge.PurgeResult;
 import meridian.edge.purge.Purger;
 import meridian.edge.telemetry.CacheCounters;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
 import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /** What operators ask of the cache, in JSON: through a node's client and admin ports, or a gateway's admin listener. */
 public final class CacheOperations {
-    public static final String PURGE = "edge-purge";
-    public static final String CACHED = "edge-cached";
+    public static final ApiCall<Selection, PurgeResult> PURGE = new ApiCall<>(
+            "POST cdn/purge",
+            "Removes stored responses from the caches of all regions.",
+            Selection.class,
+            PurgeResult.class);
+
+    public static final ApiCall<Query, Caches> CACHED = new ApiCall<>(
+            "GET cdn/caches",
+            "Reports what each cache has of a URL, or with an empty one its top objects.",
+            Query.class,
+            Caches.class);
 
     private static final Rpc.Spec<Query, NodeCache> DESCRIBE = Rpc.Spec.of("edge-cache", Query.class, NodeCache.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -35,7 +46,16 @@ public final class CacheOperations {
     private final Function<Query, List<NodeCache>> caches;
 
     /** @param url to report on; empty for the top objects */
-    private record Query(String url) {}
+    public record Query(String url) {}
+
+    /** @param soft whether the responses are only marked as stale */
+    public record Selection(
+            @Nullable List<String> urls,
+            @Nullable List<String> prefixes,
+            @Nullable List<String> tags,
+            boolean soft) {}
+
+    public record Caches(List<NodeCache> nodes) {}
 
     /**
      * The cache of one gateway.
@@ -44,7 +64,7 @@ public final class CacheOperations {
      * @param state "current", "catching-up", "none" or "unreachable"
      * @param refusals why the latest responses of the URL were not stored
      */
-    private record NodeCache(
+    public record NodeCache(
             String node,
             String region,
             String state,
@@ -104,21 +124,13 @@ public final class CacheOperations {
     }
 
     /** @throws IllegalArgumentException if the request is invalid */
-    JsonNode purge(JsonNode request) {
-        Purge purge = Purge.parse(
-                texts(request, "urls"),
-                texts(request, "prefixes"),
-                texts(request, "tags"),
-                request.path("soft").asBoolean());
-        return Json.tree(purger.purge(purge));
+    PurgeResult purge(Selection selection) {
+        return purger.purge(Purge.parse(
+                orNone(selection.urls), orNone(selection.prefixes), orNone(selection.tags), selection.soft));
     }
 
-    private static List<String> texts(JsonNode request, String field) {
-        JsonNode value = request.path(field);
-        if (!value.isMissingNode() && !value.isArray()) {
-            throw new IllegalArgumentException("The field " + field + " must be an array.");
-        }
-        return value.valueStream().map(JsonNode::asText).toList();
+    private static List<String> orNone(@Nullable List<String> texts) {
+        return texts == null ? List.of() : texts.stream().map(String::valueOf).toList();
     }
 
     /**
@@ -127,33 +139,36 @@ public final class CacheOperations {
      * @param url empty for the top objects instead
      * @throws IllegalArgumentException if it is invalid
      */
-    JsonNode describe(String url) {
+    Caches describe(String url) {
         if (!url.isEmpty()) {
             Purge.parse(List.of(url), List.of(), List.of(), false);
         }
-        return Json.tree(Map.of("nodes", caches.apply(new Query(url))));
+        return new Caches(caches.apply(new Query(url)));
     }
 
     /** The handlers of {@code POST /purge} and {@code GET /cache?url=}. */
     Map<String, AdminHandler> pages(UnaryOperator<AdminHandler> guard) {
         return Map.of(
                 "POST /purge",
-                        guard.apply(request ->
-                                respond(() -> purge(Json.read(request.body().array())))),
+                        guard.apply(request -> respond(() -> purge(Json.MAPPER
+                                .readerFor(Selection.class)
+                                .<Selection>readValue(request.body().array())))),
                 "GET /cache",
                         guard.apply(request ->
                                 respond(() -> describe(request.parameter("url").orElse("")))));
     }
 
     private interface Operation {
-        JsonNode run() throws IOException;
+        Object run() throws IOException;
     }
 
     private static AdminResponse respond(Operation operation) {
         try {
-            return AdminResponse.json(AdminResponse.OK, operation.run());
+            return AdminResponse.json(AdminResponse.OK, Json.tree(operation.run()));
         } catch (IOException _) {
-            return new HttpException(AdminResponse.BAD_REQUEST, "The body is not JSON.").response();
+            return new HttpException(
+                            AdminResponse.BAD_REQUEST, "The body is not JSON with the arrays urls, prefixes or tags.")
+                    .response();
         } catch (IllegalArgumentException e) {
             return new HttpException(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage())).response();
         } catch (Refusal e) {

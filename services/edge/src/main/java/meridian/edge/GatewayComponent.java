@@ -24,7 +24,8 @@ import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
-import meridian.component.application.ResourceType;
+import meridian.component.api.Endpoints;
+import meridian.component.api.ResourceKind;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.command.EdgeCommands;
@@ -88,11 +89,9 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         GatewayNode host = new GatewayNode(node);
         node.services().offer(GatewayLoad.class, host.scaled());
         CacheOperations cache = CacheOperations.of(host);
-        node.operations().handle(CacheOperations.PURGE, cache::purge);
-        node.operations()
-                .handle(
-                        CacheOperations.CACHED,
-                        request -> cache.describe(request.path("url").asText()));
+        Endpoints api = node.api().forRoot();
+        api.audited(CacheOperations.PURGE, (_, selection) -> cache.purge(selection));
+        api.local(CacheOperations.CACHED, (_, query) -> cache.describe(query.url()));
         Map<Discovery.By, EndpointResolver> resolvers = new EnumMap<>(Discovery.By.class);
         resolvers.put(Discovery.By.STORE, new StoreDirectory(node.store()));
         node.services()
@@ -125,8 +124,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new RoutesResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(RoutesKind.KIND);
     }
 
     @Override

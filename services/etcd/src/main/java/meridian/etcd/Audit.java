@@ -42,7 +42,6 @@ record Audit(AuditTrail trail) {
             "meridian.v1.Spaces/SetHome",
             "meridian.v1.Spaces/SetReadLeases",
             "meridian.v1.Spaces/SplitShard",
-            "meridian.v1.Operations/FinishUpgrade",
             "meridian.v1.Access/CreateToken",
             "meridian.v1.Access/RevokeToken",
             "meridian.v1.Access/GrantPermission",

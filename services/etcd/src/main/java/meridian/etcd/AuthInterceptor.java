@@ -60,7 +60,7 @@ public final class AuthInterceptor {
                 .thenApply(reply -> context(EtcdErrors.done(reply).value(), call, headers));
     }
 
-    CompletableFuture<Reply<Caller>> identify(Attributes connection, Metadata headers) {
+    public CompletableFuture<Reply<Caller>> identify(Attributes connection, Metadata headers) {
         return callers.identify(token(headers), Peer.name(connection), unknown(Peer.address(connection)));
     }
 

@@ -23,6 +23,7 @@ import meridian.base.Machine;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
 import meridian.component.ResourceKinds;
+import meridian.component.api.Api;
 import meridian.coordination.Coordination;
 import meridian.etcd.http.JsonGateway;
 import meridian.etcd.http.JsonRoutes;
@@ -38,7 +39,6 @@ import meridian.etcd.service.LeaseService;
 import meridian.etcd.service.LockService;
 import meridian.etcd.service.MaintenanceService;
 import meridian.etcd.service.OpenStreams;
-import meridian.etcd.service.OperationsService;
 import meridian.etcd.service.SpacesService;
 import meridian.etcd.service.WatchReplies;
 import meridian.etcd.service.WatchService;
@@ -79,6 +79,7 @@ public final class EtcdServer implements AutoCloseable {
     private final UnfinishedRequests unfinished;
     private final Served first;
     private final LargeRequests large;
+    private final Optional<Api> api;
 
     /** The services that are the same in all spaces. */
     private final List<ServerServiceDefinition> common = new ArrayList<>();
@@ -88,7 +89,7 @@ public final class EtcdServer implements AutoCloseable {
     /** Further spaces, each with its own port if it has one. */
     private final Map<Served, Optional<Server>> further = new ConcurrentHashMap<>();
 
-    /** @param node provides additional spaces, traces and operations */
+    /** @param node provides additional spaces, traces and the administration API */
     EtcdServer(
             Sockets sockets,
             EtcdConfig config,
@@ -120,7 +121,7 @@ public final class EtcdServer implements AutoCloseable {
         common.add(new AccessService(node.map(each -> ResourceKinds.of(each.report().components().stream())))
                 .definition(first.interceptor));
         spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
-        node.ifPresent(each -> common.add(new OperationsService(each.operations()).definition(first.interceptor)));
+        this.api = node.map(NodeContext::api);
         this.server = server(first, config.port().listen().port());
         sockets.every(Duration.ofSeconds(1), unfinished);
     }
@@ -223,7 +224,9 @@ public final class EtcdServer implements AutoCloseable {
                 unfinished,
                 large,
                 config.http(),
-                messageBytesMax());
+                messageBytesMax(),
+                api,
+                first.interceptor);
         return builder(new SharedPort(sockets, tls, gateway, config.limits()), port)
                 .addStreamTracerFactory(CallTracer.factory(calls))
                 .addServices(services)

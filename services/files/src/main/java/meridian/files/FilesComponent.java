@@ -13,10 +13,8 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.files.RunningFiles.Details;
-import meridian.files.command.BucketResource;
 import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
 import meridian.server.PortConfig;
@@ -77,13 +75,13 @@ public final class FilesComponent implements Component<FilesConfig> {
 
     @Override
     public RunningComponent start(FilesConfig config, NodeContext node) {
-        new UserApi(node).local(FilesCommand.CURRENT_USER, (request, _) -> request.owner());
+
         return new RunningFiles(config, node);
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new BucketResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(BucketKind.KIND);
     }
 
     @Override

@@ -3,7 +3,6 @@ package meridian.files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -129,6 +128,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
             notifier.start(node.jobs(), metadata::group);
         });
         spaces.listen(metadata);
+        server.ifPresent(_ -> node.api().serve(new BucketResource(objects, metadata, node)));
         node.services().offer(ObjectSource.class, new LocalObjects(objects, metadata));
         server.ifPresent(
                 _ -> node.services().offer(Buckets.class, new LocalBuckets(objects, metadata, access, config.port())));
@@ -235,10 +235,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                         .add("Collected", report.collected())
                         .add("Bytes", report.liveBytes());
             } catch (ExecutionException e) {
-                entry.add(
-                        "Error",
-                        String.valueOf(
-                                Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+                entry.add("Error", Tasks.messageOf(e));
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw S3Error.ServiceUnavailable.because("The node is stopping.");

@@ -70,7 +70,7 @@ class ThreeNodesTest {
 
     @Test
     void clients_cannot_reach_the_metadata_space() {
-        assertThat(commands.fails("space delete meridian-files")).contains("belong to the nodes");
+        assertThat(commands.fails("space delete meridian-files --yes")).contains("belong to the nodes");
         assertThat(commands.fails("kv get b/box --space meridian-files")).contains("there is no space");
     }
 
@@ -215,11 +215,20 @@ class ThreeNodesTest {
                     "files ls s3://box",
                     "files cp s3://box/small " + home,
                     "files rm s3://box",
-                    "files mb s3://more",
-                    "files repair",
-                    "files quota s3://box --mib 0")) {
+                    "files repair")) {
                 assertThat(commands.fails(line + " --user anna")).as(line).contains("AccessDenied");
             }
+            for (String line : List.of(
+                    "files mb s3://more", "files bucket set box --quota-mib 0", "files bucket delete box --yes")) {
+                assertThat(commands.fails(line + " --user anna")).as(line).contains("Permission denied");
+            }
+            String[] key = commands.done("files key --user anna").split("[= ]", -1);
+            S3Client anna = new S3Client(endpoint, new AccessKey(key[2], key[4]), Optional.empty(), Duration.ZERO);
+            assertThatThrownBy(() -> anna.call("PUT", new ObjectName("more", ""), Map.of(), S3Client.NO_BODY))
+                    .hasMessageContaining("AccessDenied");
+            assertThatThrownBy(
+                            () -> anna.call("DELETE", new ObjectName("box", ""), Map.of("quota", ""), S3Client.NO_BODY))
+                    .hasMessageContaining("AccessDenied");
         }
 
         @Test
@@ -249,11 +258,25 @@ class ThreeNodesTest {
         }
 
         @Test
+        void only_root_changes_a_quota_and_other_changes_keep_it() {
+            commands.done("files bucket create limited --quota-mib 5 --user root");
+            commands.done("role grant clerk admin limited/ --prefix --on files --user root");
+            commands.until("files bucket show limited --user anna", "limited +");
+
+            assertThat(commands.fails("files bucket set limited --quota-mib 0 --user anna"))
+                    .contains("requires the root role");
+            assertThat(commands.pipe(
+                            "secret\n{versioning: true}",
+                            "files bucket set limited -f - -o yaml --user anna".split(" ")))
+                    .contains("versioning: true", "quota-mib: 5");
+        }
+
+        @Test
         void a_bucket_over_its_quota_refuses_writes() {
             commands.done("files mb s3://full --user root");
             commands.done("files cp " + home.resolve("up/a/large") + " s3://full/ --user anna");
 
-            commands.done("files quota s3://full --mib 1 --user root");
+            commands.done("files bucket set full --quota-mib 1 --user root");
 
             await(
                     "the usage to be counted",

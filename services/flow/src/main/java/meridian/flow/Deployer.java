@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import meridian.access.ApiToken;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.pipeline.Pipeline;
@@ -211,6 +211,6 @@ final class Deployer {
 
     private PlannerQueue.Turn joinQueue(String user) {
         return planner.join(
-                user, node.access().authorizer(UserApi.callerOf(user)).isUnlimited());
+                user, node.access().authorizer(Request.callerOf(user)).isUnlimited());
     }
 }

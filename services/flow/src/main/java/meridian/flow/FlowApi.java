@@ -1,54 +1,87 @@
 package meridian.flow;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import meridian.command.ApiCall;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
-import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 
-/** The operations behind {@code meridian flow}, and the console's data. */
+/** The actions on pipelines, besides those of {@link PipelineKind}, and the endpoints of connections. */
 public final class FlowApi {
     public static final int PIPELINES_MAX = 200;
-    public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>("flow", "check", Deploy.class, Checked.class);
-    public static final ApiCall<Declared, Problem[]> PLAN =
-            new ApiCall<>("flow", "plan", Declared.class, Problem[].class);
-    public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>("flow", "run", Deploy.class, Checked.class);
-    public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW =
-            new ApiCall<>("flow", "preview", Sample.class, WorkerApi.Preview.class);
-    public static final ApiCall<Boolean, Status[]> LIST = new ApiCall<>("flow", "list", Boolean.class, Status[].class);
-    public static final ApiCall<String, Status> STATUS = new ApiCall<>("flow", "status", String.class, Status.class);
-    public static final ApiCall<String, String[]> LOGS = new ApiCall<>("flow", "logs", String.class, String[].class);
-    public static final ApiCall<String, VersionText[]> VERSIONS =
-            new ApiCall<>("flow", "versions", String.class, VersionText[].class);
-    public static final ApiCall<String, Boolean> PAUSE = new ApiCall<>("flow", "pause", String.class, Boolean.class);
-    public static final ApiCall<String, Boolean> RESUME = new ApiCall<>("flow", "resume", String.class, Boolean.class);
-    public static final ApiCall<Replay, Boolean> REPLAY = new ApiCall<>("flow", "replay", Replay.class, Boolean.class);
-    public static final ApiCall<String, Boolean> STOP = new ApiCall<>("flow", "stop", String.class, Boolean.class);
-    public static final ApiCall<String, Boolean> DELETE = new ApiCall<>("flow", "delete", String.class, Boolean.class);
-    public static final ApiCall<NamedConnection, Boolean> SET_CONNECTION =
-            new ApiCall<>("flow", "set-connection", NamedConnection.class, Boolean.class);
-    public static final ApiCall<Boolean, NamedConnection[]> LIST_CONNECTIONS =
-            new ApiCall<>("flow", "list-connections", Boolean.class, NamedConnection[].class);
+    public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>(
+            "POST pipelines/check",
+            "Checks a pipeline file, and whether it keeps the running version's state.",
+            Deploy.class,
+            Checked.class);
+
+    public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>(
+            "POST pipelines/run",
+            "Deploys a pipeline file, and keeps its text as a new version.",
+            Deploy.class,
+            Checked.class);
+
+    public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW = new ApiCall<>(
+            "POST pipelines/preview",
+            "Returns a pipeline's results for the first records, and writes nothing.",
+            Sample.class,
+            WorkerApi.Preview.class);
+
+    public static final ApiCall<String, String[]> LOGS = ApiCall.named(
+            "GET pipelines/{name}/logs", "Returns the newest log lines of a pipeline's workers.", String[].class);
+
+    public static final ApiCall<String, VersionText[]> VERSIONS = ApiCall.named(
+            "GET pipelines/{name}/versions", "Lists a pipeline's versions, with their files.", VersionText[].class);
+
+    public static final ApiCall<String, Boolean> PAUSE = ApiCall.named(
+            "POST pipelines/{name}/pause", "Stops a pipeline's worker, and keeps its state.", Boolean.class);
+
+    public static final ApiCall<String, Boolean> RESUME = ApiCall.named(
+            "POST pipelines/{name}/resume", "Continues a pipeline from its last checkpoint.", Boolean.class);
+
+    public static final ApiCall<Replay, Boolean> REPLAY = new ApiCall<>(
+            "POST pipelines/{name}/replay",
+            "Discards a pipeline's state, and reads its sources again.",
+            Replay.class,
+            Boolean.class);
+
+    public static final ApiCall<String, Boolean> STOP = ApiCall.named(
+            "POST pipelines/{name}/stop",
+            "Emits a pipeline's open windows, ends it, and discards its state.",
+            Boolean.class);
+
+    public static final ApiCall<NamedConnection, Boolean> SET_CONNECTION = new ApiCall<>(
+            "PUT connections/{name}", "Creates or changes a connection.", NamedConnection.class, Boolean.class);
+
+    public static final ApiCall<ApiCall.None, NamedConnection[]> LIST_CONNECTIONS =
+            ApiCall.of("GET connections", "Lists the connections, without their secrets.", NamedConnection[].class);
+
     public static final ApiCall<String, Boolean> DELETE_CONNECTION =
-            new ApiCall<>("flow", "delete-connection", String.class, Boolean.class);
+            ApiCall.named("DELETE connections/{name}", "Deletes a connection that no pipeline uses.", Boolean.class);
 
     private FlowApi() {}
 
-    public record Deploy(String text, String cluster, boolean discardState, boolean replay) {}
+    public record Deploy(
+            String text,
 
-    /**
-     * A check for an application file.
-     *
-     * @param pending the resources that will exist, such as {@code topics/orders}
-     */
-    public record Declared(String text, Set<String> pending) {}
+            @JsonPropertyDescription("A Flink cluster of flow.clusters, or empty for the nodes.")
+            String cluster,
+
+            @JsonPropertyDescription("Continue without the state that the change loses.")
+            boolean discardState,
+
+            @JsonPropertyDescription("Discard all state, and read the sources again.")
+            boolean replay) {}
 
     public record Sample(String text, Map<String, List<String>> samples, int records) {}
 
-    public record Replay(String name, long fromMillis) {}
+    public record Replay(
+            String name,
+
+            @JsonPropertyDescription("Where topics and webhooks begin, in Unix time; -1 for their start.")
+            long fromMillis) {}
 
     public record NamedConnection(String name, String url, String secret, String header) {}
 

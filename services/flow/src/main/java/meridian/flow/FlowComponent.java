@@ -13,10 +13,9 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.flow.RunningFlow.Details;
 import meridian.flow.command.FlowCommands;
-import meridian.flow.command.PipelineResource;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
 
@@ -79,8 +78,8 @@ public final class FlowComponent implements Component<FlowConfig> {
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new PipelineResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(PipelineKind.KIND);
     }
 
     @Override

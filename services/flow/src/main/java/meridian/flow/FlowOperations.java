@@ -1,47 +1,47 @@
 package meridian.flow;
 
 import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
+import meridian.base.Poll;
 import meridian.cluster.JsonRow;
 import meridian.component.Formats;
+import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
-import meridian.component.UserApi;
+import meridian.component.api.Change;
+import meridian.component.api.Denials;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.Endpoints;
+import meridian.component.api.Item;
+import meridian.component.api.Quota;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Names;
 import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Syntax;
 import meridian.server.Refusal;
-import meridian.server.config.InvalidConfigException;
 
-/** Serves {@link FlowApi}: authorizes each request, and audits changes and denials. */
-record FlowOperations(NodeContext node, FlowState state, Resources resources, Deployer deployer, Statuses statuses) {
+/** Serves {@link PipelineKind} and {@link FlowApi}. */
+record FlowOperations(NodeContext node, FlowState state, Resources resources, Deployer deployer, Statuses statuses)
+        implements Resource<EmbeddedFile, FlowApi.Status> {
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
 
     void register() {
-        UserApi api = new UserApi(node, Permissions.FLOW);
+        node.api().serve(this);
+        Endpoints api = node.api().forUsersOf(Permissions.FLOW);
         api.read(
                 FlowApi.CHECK,
                 (request, body) -> deployer.deploy(
                         file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), false));
-        api.read(
-                FlowApi.PLAN,
-                (request, body) -> InvalidConfigException.collect(() -> {
-                    List<String> lost = deployer.deploy(
-                                    file(request, body.text(), ""),
-                                    new FlowApi.Deploy(body.text(), "", false, false),
-                                    request.owner(),
-                                    body.pending(),
-                                    false)
-                            .lost();
-                    Refusal.unless(
-                            lost.isEmpty(),
-                            "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
-                }));
+
         api.audited(
                 FlowApi.RUN,
                 (request, body) -> deployer.deploy(
@@ -49,11 +49,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         api.audited(
                 FlowApi.PREVIEW,
                 (request, body) -> deployer.preview(file(request, body.text(), ""), body, request.owner()));
-        api.read(FlowApi.LIST, (request, _) -> statuses.list(request.user()));
-        api.read(
-                FlowApi.STATUS,
-                (request, name) ->
-                        statuses.of(pipeline(request, name, Action.READ)).join());
+
         api.read(
                 FlowApi.LOGS,
                 (request, name) ->
@@ -77,7 +73,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 FlowApi.REPLAY,
                 (request, body) -> change(request, body.name(), each -> each.replayed(body.fromMillis())));
         api.audited(FlowApi.STOP, (request, name) -> change(request, name, each -> each.with(Deployment.Goal.STOPPED)));
-        api.audited(FlowApi.DELETE, this::delete);
+
         api.audited(FlowApi.SET_CONNECTION, this::setConnection);
         api.audited(FlowApi.DELETE_CONNECTION, this::deleteConnection);
         api.read(
@@ -93,20 +89,78 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                         .toArray(FlowApi.NamedConnection[]::new));
     }
 
-    private static PipelineFile file(UserApi.Request request, String text, String cluster) {
+    @Override
+    public PipelineKind kind() {
+        return PipelineKind.KIND;
+    }
+
+    @Override
+    public Collection<String> names() {
+        return state.all().stream().map(FlowState.Deployed::name).toList();
+    }
+
+    @Override
+    public Optional<EmbeddedFile> find(String name) {
+        return state.find(name)
+                .map(pipeline -> EmbeddedFile.parse(pipeline.version().text()));
+    }
+
+    @Override
+    public FlowApi.Status status(Request request, String name) {
+        return statuses.of(state.find(name).orElseThrow(() -> Refusal.notFound("pipeline", name)))
+                .join();
+    }
+
+    @Override
+    public List<Item<FlowApi.Status>> describe(Request request, List<String> names) {
+        return Stream.of(statuses.list(request.user()))
+                .filter(each -> names.contains(each.name()))
+                .flatMap(each -> find(each.name()).map(file -> kind().item(each.name(), file, each)).stream())
+                .toList();
+    }
+
+    @Override
+    public Optional<Quota> quota() {
+        return Optional.of(new Quota(
+                "the limit of pipelines", FlowApi.PIPELINES_MAX, state.all().size()));
+    }
+
+    @Override
+    public void check(Request request, Change<EmbeddedFile> change) {
+        List<String> lost = deploy(request, change, change.declared(), false).lost();
+        Refusal.unless(
+                lost.isEmpty(), "the change would lose state, so stop the pipeline first: " + String.join("; ", lost));
+    }
+
+    @Override
+    public void apply(Request request, Change<EmbeddedFile> change) {
+        deploy(request, change, Set.of(), true);
+    }
+
+    /** An existing pipeline stays on its Flink cluster. */
+    private FlowApi.Checked deploy(Request request, Change<EmbeddedFile> change, Set<String> pending, boolean runs) {
+        String text = change.wanted().text(change.name());
+        String cluster =
+                change.current().isEmpty() ? "" : status(request, change.name()).cluster();
+        PipelineFile file = file(request, text, cluster);
+        return HttpException.unlessStopping(() ->
+                deployer.deploy(file, new FlowApi.Deploy(text, cluster, false, false), request.owner(), pending, runs));
+    }
+
+    private static PipelineFile file(Request request, String text, String cluster) {
         PipelineFile file = PipelineFile.parse(text);
         request.require(file.pipeline().name(), Permissions.denial(request.user(), file.pipeline(), cluster));
         return file;
     }
 
-    private FlowState.Deployed pipeline(UserApi.Request request, String name, Action needed) {
+    private FlowState.Deployed pipeline(Request request, String name, Action needed) {
         request.require(Permissions.FLOW, needed, name);
-        return state.find(name).orElseThrow(() -> new Refusal("There is no pipeline \"" + name + "\"."));
+        return state.find(name).orElseThrow(() -> Refusal.notFound("pipeline", name));
     }
 
     /** A connection reaches any address, and its driver's properties can name files and classes. */
-    private JsonRow<Connection> connection(UserApi.Request request, String name) {
-        request.require(name, UserApi.ownerDenial(request.user(), "changing a connection"));
+    private JsonRow<Connection> connection(Request request, String name) {
+        request.require(name, Denials.ofOwner(request.user(), "changing a connection"));
         return state.connection(Syntax.NAME.parser().apply(name));
     }
 
@@ -117,7 +171,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         return deployment;
     }
 
-    private boolean change(UserApi.Request request, String name, UnaryOperator<Deployment> change) {
+    private boolean change(Request request, String name, UnaryOperator<Deployment> change) {
         Deployment before = pipeline(request, name, Action.ADMIN).deployment();
         Refusal.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
         state.update(txn -> state.replace(txn, Optional.of(before), change.apply(before)));
@@ -130,11 +184,15 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 .isPresent();
     }
 
-    private boolean delete(UserApi.Request request, String name) {
-        FlowState.Deployed pipeline = pipeline(request, name, Action.ADMIN);
-        if (!isStopped(pipeline)) {
-            throw new Refusal("Stop it first: meridian flow stop " + name);
+    @Override
+    public void delete(Request request, String name) {
+        if (!isStopped(pipeline(request, name, Action.ADMIN))) {
+            change(request, name, each -> each.with(Deployment.Goal.STOPPED));
+            Refusal.unless(
+                    Poll.until(STOP_TIMEOUT, () -> isStopped(pipeline(request, name, Action.ADMIN))),
+                    "The pipeline has not stopped yet: try again.");
         }
+        FlowState.Deployed pipeline = pipeline(request, name, Action.ADMIN);
         resources
                 .topics()
                 .delete(resources.topics().list().keySet().stream()
@@ -146,16 +204,15 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
             }
             state.delete(txn, name);
         });
-        return true;
     }
 
-    private boolean setConnection(UserApi.Request request, FlowApi.NamedConnection body) {
+    private boolean setConnection(Request request, FlowApi.NamedConnection body) {
         JsonRow<Connection> row = connection(request, body.name());
         state.update(txn -> row.put(txn, new Connection(URI.create(body.url()), body.secret(), body.header())));
         return true;
     }
 
-    private boolean deleteConnection(UserApi.Request request, String name) {
+    private boolean deleteConnection(Request request, String name) {
         JsonRow<Connection> row = connection(request, name);
         List<String> users = state.all().stream()
                 .filter(each -> !isStopped(each)

@@ -12,7 +12,7 @@ import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.base.Bytes;
 import meridian.component.Buckets;
-import meridian.component.UserApi;
+import meridian.component.api.Denials;
 import meridian.pipeline.Connections;
 import meridian.pipeline.Input;
 import meridian.pipeline.ModelName;
@@ -84,7 +84,7 @@ final class Permissions {
     /** Why this user may not run the pipeline. */
     static Optional<String> denial(Authorizer user, Pipeline pipeline, String cluster) {
         if (!pipeline.functions().isEmpty() && user.owner().isPresent()) {
-            return UserApi.ownerDenial(user, "a Java function");
+            return Denials.ofOwner(user, "a Java function");
         }
         List<Permission> needed = new ArrayList<>(List.of(on(FLOW, Action.ADMIN, pipeline.name())));
         of(pipeline).forEach(need -> needed.add(need.permission));
@@ -94,7 +94,7 @@ final class Permissions {
         if (!cluster.isEmpty()) {
             needed.add(on(CLUSTER, Action.WRITE, cluster));
         }
-        return UserApi.denial(user, needed);
+        return Denials.of(user, needed);
     }
 
     static boolean may(Authorizer user, String kind, Action action, String name) {

@@ -14,7 +14,6 @@ import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
-import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
@@ -29,10 +28,7 @@ import meridian.component.Startup;
 import meridian.component.Topics;
 import meridian.pipeline.Connections;
 import meridian.pipeline.WorkerPackage;
-import meridian.server.AdminHandler;
-import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
-import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 
 /** Wires up the pipelines on one node, and has a {@link Runner} for each that is or was assigned to it. */
@@ -195,16 +191,6 @@ final class RunningFlow implements RunningComponent {
     @Override
     public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
         return PipelineImpact.survey(state, scheduler);
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return Map.of(
-                "GET /pipelines",
-                new AdminAuth(node)
-                        .forUsers((_, caller) -> AdminResponse.json(
-                                AdminResponse.OK,
-                                Json.tree(statuses.list(node.access().authorizer(caller))))));
     }
 
     @Override

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import meridian.access.Caller;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.pipeline.Plan;
 
 /**
@@ -29,6 +29,6 @@ record Version(
         Map<String, String> models) {
 
     Caller caller() {
-        return UserApi.callerOf(owner);
+        return Request.callerOf(owner);
     }
 }

@@ -78,7 +78,7 @@ class DatabasesTest {
                         case "mariadb" -> "RESET MASTER TO 100";
                         default -> "RESET BINARY LOGS AND GTIDS TO 100";
                     });
-            commands.done("flow resume --detach " + kind);
+            commands.done("flow resume --no-wait " + kind);
             flow.awaitStatus(kind, "has failed.*records would be missed.*flow replay");
         }
     }
@@ -151,7 +151,7 @@ class DatabasesTest {
                     "CREATE TABLE a (id INT PRIMARY KEY, twice INT GENERATED ALWAYS AS (2 * id) STORED)",
                     "CREATE TABLE b (id INT PRIMARY KEY DEFERRABLE)");
             commands.done("flow connection set odd " + database.url());
-            commands.done("flow run --detach " + flow.file("""
+            commands.done("flow run --no-wait " + flow.file("""
                 name: odd
                 sources:
                   a: {postgres: {connection: odd, table: a, take: inserts}, columns: {id: int, twice: int}}

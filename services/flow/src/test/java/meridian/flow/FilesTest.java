@@ -76,7 +76,7 @@ class FilesTest {
     void a_scheduled_batch_runs_again_and_expires_only_its_own_files() {
         flow.upload("lake/events/1.json", "{\"id\":1}\n");
         flow.upload("lake/counts/foreign", "kept");
-        commands.done("flow run --detach " + flow.file("""
+        commands.done("flow run --no-wait " + flow.file("""
             name: counts
             schedule: 2s
             sources: {events: {files: "s3://lake/events", format: json, columns: {id: int}}}

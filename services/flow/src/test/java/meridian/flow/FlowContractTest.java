@@ -46,7 +46,7 @@ class FlowContractTest extends ComponentContract {
                 "the topics are restored",
                 Duration.ofMinutes(5),
                 () -> !cluster().node(0).restore().isPending());
-        commands.done("flow resume --detach copy");
+        commands.done("flow resume --no-wait copy");
     }
 
     @Override

@@ -70,7 +70,7 @@ final class Pipelines implements AutoCloseable {
     }
 
     void awaitStatus(String pipeline, String regex) {
-        commands.until("flow status " + pipeline, regex);
+        commands.until("flow show " + pipeline, regex);
     }
 
     void topics(String... names) {
@@ -131,8 +131,8 @@ final class Pipelines implements AutoCloseable {
                 .filter(line -> !line.matches("\\S+ +(paused|stopped).*"))
                 .map(line -> line.split(" ", 2)[0])
                 .forEach(name -> {
-                    System.out.println(commands.done("flow status " + name) + commands.done("flow logs " + name));
-                    commands.done("flow pause --detach " + name);
+                    System.out.println(commands.done("flow show " + name) + commands.done("flow logs " + name));
+                    commands.done("flow pause --no-wait " + name);
                 });
     }
 

@@ -67,17 +67,17 @@ class RestoreTest {
         for (int round = 0; round < 2; round++) {
             try (Pipelines flow = start(backups)) {
                 restore(flow, backups);
-                assertThat(flow.commands.run("flow status first"))
+                assertThat(flow.commands.run("flow show first"))
                         .contains("is paused", "duplicates to compacted topics: compacted.");
-                assertThat(flow.commands.run("flow status second"))
+                assertThat(flow.commands.run("flow show second"))
                         .contains("is paused")
                         .doesNotContain("duplicates");
                 assertThat(flow.messages("shared"))
                         .as("the message of another producer")
                         .contains("{'id':-1}");
                 assertThat(flow.commands.fails("flow run " + flow.file(SECOND))).contains("flow resume second");
-                flow.commands.done("flow resume --detach first");
-                flow.commands.done("flow resume --detach second");
+                flow.commands.done("flow resume --no-wait first");
+                flow.commands.done("flow resume --no-wait second");
                 write(flow);
                 assertEachResultOnce(flow);
                 if (round == 0) {

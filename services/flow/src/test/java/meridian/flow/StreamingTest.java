@@ -94,7 +94,7 @@ class StreamingTest {
         commands.done("flow stop clicks");
         assertThat(flow.messages("minutes")).containsExactly("{'n':2}", "{'n':1}");
         assertThat(flow.post("/clicks/web", "{}")).isEqualTo(404);
-        commands.done("flow delete clicks");
+        commands.done("flow delete clicks --yes");
         assertThat(commands.done("kafka topic list")
                         + commands.done("user list")
                         + commands.run("files ls s3://meridian-system/flow/"))
@@ -135,7 +135,7 @@ class StreamingTest {
             flow.topics("items");
             commands.done("flow connection set api http://127.0.0.1:"
                     + api.getAddress().getPort() + "/v1 --header X-Key");
-            commands.done("flow run --detach " + flow.file("""
+            commands.done("flow run --no-wait " + flow.file("""
                 name: items
                 checkpoint: 1s
                 sources: {items: {http: {connection: api, path: /items, records: /items}, every: 1s, columns: {id: int}, unique: {key: id}}}
@@ -166,7 +166,7 @@ class StreamingTest {
             admin.deleteRecords(Map.of(new TopicPartition("short", 0), RecordsToDelete.beforeOffset(1)))
                     .all()
                     .get();
-            commands.done("flow resume copy --detach");
+            commands.done("flow resume copy --no-wait");
             flow.awaitStatus("copy", "has failed. Unread messages.*flow replay");
             admin.deleteTopics(List.of("short")).all().get();
         }

@@ -1,23 +1,24 @@
 package meridian.kafka;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
-import meridian.kafka.command.ChangesCommand;
+import meridian.component.api.Change;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
 import meridian.kafka.feed.Feeds;
-import meridian.server.Json;
 import meridian.server.Refusal;
+import meridian.spaces.SpaceKind;
 import meridian.spaces.Spaces;
 import meridian.store.KeyValue;
 import meridian.store.Outbox;
@@ -28,11 +29,9 @@ import meridian.store.feed.LocalFeedStore;
 import meridian.store.watch.KeyRangeWatcher;
 
 /** Registry of the feeds of all Raft spaces: the change feeds in the system state, and the outboxes. */
-final class FeedRegistry implements Spaces.Listener, AutoCloseable {
+final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spaces.Listener, AutoCloseable {
     /** Followed by {@code TOPIC} or {@code TOPIC/SPACE}. The value is the prefix of the keys. */
     static final String CHANGES = "changes/";
-
-    private static final String TOPIC_NAME = "[A-Za-z0-9._-]{1,249}";
 
     private final SystemState state;
     private final Runnable onUse;
@@ -46,9 +45,6 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
         this.onUse = onUse;
         opened(Spaces.DEFAULT, node.store(), 0);
         node.services().find(Spaces.class).ifPresent(all -> all.listen(this));
-        node.operations().handle(ChangesCommand.CREATE, this::create);
-        node.operations().handle(ChangesCommand.DELETE, this::delete);
-        node.operations().handle(ChangesCommand.LIST, _ -> list());
     }
 
     /** For a node without Kafka. */
@@ -120,42 +116,50 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
                 .toList();
     }
 
-    private static Bytes key(JsonNode request) {
-        String space = request.path("space").asText();
-        return Bytes.utf8(CHANGES + request.path("topic").asText() + (space.equals(Spaces.DEFAULT) ? "" : "/" + space));
+    private static Bytes key(String name) {
+        return Bytes.utf8(CHANGES + name.replace('@', '/'));
     }
 
-    private JsonNode create(JsonNode request) {
-        if (!request.path("topic").asText().matches(TOPIC_NAME)) {
-            throw new Refusal("A topic name has up to 249 letters, digits, dots, dashes and underscores.");
-        }
-        if (!spaces.containsKey(request.path("space").asText())) {
-            throw new Refusal("There is no Raft space " + request.path("space").asText()
-                    + ". A Paxos space has no log of changes.");
-        }
+    @Override
+    public FeedKind kind() {
+        return FeedKind.KIND;
+    }
+
+    @Override
+    public Collection<String> names() {
+        return state.texts(CHANGES).keySet().stream()
+                .map(key -> key.replace('/', '@'))
+                .toList();
+    }
+
+    @Override
+    public Optional<FeedKind.Spec> find(String name) {
+        return state.get(key(name)).map(row -> new FeedKind.Spec(row.value().toUtf8()));
+    }
+
+    @Override
+    public FeedKind.Route status(Request request, String name) {
+        return FeedKind.Route.of(name);
+    }
+
+    @Override
+    public void check(Request request, Change<FeedKind.Spec> change) {
+        String space = FeedKind.Route.of(change.name()).space();
+        Refusal.unless(
+                spaces.containsKey(space) || change.declared().contains(SpaceKind.KIND.id(space)),
+                "There is no Raft space " + space + ". A Paxos space has no log of changes.");
+    }
+
+    @Override
+    public void apply(Request request, Change<FeedKind.Spec> change) {
+        check(request, new Change<>(change.name(), change.current(), change.wanted(), false, Set.of(), Set.of()));
         state.update(
-                txn -> txn.put(key(request), Bytes.utf8(request.path("prefix").asText())));
-        return Json.object();
+                txn -> txn.put(key(change.name()), Bytes.utf8(change.wanted().fromKeys())));
     }
 
-    private JsonNode delete(JsonNode request) {
-        boolean existed = state.transact(txn -> {
-            txn.delete(key(request));
-            return txn.get(key(request)).isPresent();
-        });
-        return Json.object().put("deleted", existed);
-    }
-
-    private JsonNode list() {
-        state.catchUp();
-        ObjectNode response = Json.object();
-        ArrayNode feeds = response.putArray("feeds");
-        changeFeeds()
-                .forEach(feed -> feeds.addObject()
-                        .put("topic", feed.topic())
-                        .put("space", feed.space())
-                        .put("prefix", feed.prefix()));
-        return response;
+    @Override
+    public void delete(Request request, String name) {
+        state.update(txn -> txn.delete(key(name)));
     }
 
     /** Stops watching for the first use. */

@@ -15,10 +15,9 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.kafka.KafkaService.Details;
 import meridian.kafka.command.KafkaCommands;
-import meridian.kafka.command.TopicResource;
 import meridian.kafka.security.RoleAuthorizer;
 import meridian.server.PortConfig;
 import meridian.server.config.Fields;
@@ -41,8 +40,8 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new TopicResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(TopicKind.KIND, QueueKind.KIND, FeedKind.KIND);
     }
 
     @Override

@@ -21,7 +21,6 @@ import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.Topics;
-import meridian.kafka.feed.Feeds;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
@@ -30,26 +29,20 @@ import meridian.store.Reply;
 import meridian.store.Store;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** Console endpoints for the topics and groups that the user may see. A request does not start Kafka. */
+/** Console endpoints for the topics that the user may see. A request does not start Kafka. */
 final class KafkaPages implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
     private static final int TOPICS_MAX = 1_000;
-    private static final int GROUPS_MAX = 300;
 
     /** Listing the offsets of more partitions would take too long. */
     private static final int PARTITIONS_MAX = 5_000;
@@ -75,11 +68,7 @@ final class KafkaPages implements AutoCloseable {
                 "GET /topic",
                 guard.forUsers(this::topic),
                 "GET /messages",
-                guard.forUsers(this::browse),
-                "GET /groups",
-                guard.forUsers((_, caller) -> groups(caller)),
-                "GET /group",
-                guard.forUsers(this::group));
+                guard.forUsers(this::browse));
     }
 
     /** The first request connects, and later ones reuse the connection. */
@@ -97,8 +86,7 @@ final class KafkaPages implements AutoCloseable {
         try {
             return Objects.requireNonNull(requested, "asked for").get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
-            boolean isUnknown = e.getCause() instanceof UnknownTopicOrPartitionException
-                    || e.getCause() instanceof GroupIdNotFoundException;
+            boolean isUnknown = e.getCause() instanceof UnknownTopicOrPartitionException;
             throw new HttpException(
                     isUnknown ? AdminResponse.NOT_FOUND : AdminResponse.UNAVAILABLE,
                     "Kafka error: "
@@ -236,88 +224,6 @@ final class KafkaPages implements AutoCloseable {
         // It fails unless Kafka runs already.
         admin();
         return messages.respond(name(question), question);
-    }
-
-    private AdminResponse groups(Caller caller) {
-        Admin kafka = admin();
-        List<GroupListing> groups = get(kafka.listGroups().all()).stream()
-                .filter(group -> !Feeds.isFeedGroup(group.groupId()))
-                .filter(group -> mayRead(caller, "group", group.groupId()))
-                .sorted(Comparator.comparing(GroupListing::groupId))
-                .limit(GROUPS_MAX)
-                .toList();
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(
-                kafka,
-                groups.stream()
-                        .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
-                        .map(GroupListing::groupId)
-                        .toList());
-        List<TopicPartition> read = positions.values().stream()
-                .flatMap(each -> each.keySet().stream())
-                .distinct()
-                .limit(PARTITIONS_MAX)
-                .toList();
-        Map<TopicPartition, Long> ends = offsets(kafka, read, OffsetSpec.latest());
-        ObjectNode page = Json.object();
-        ArrayNode rows = page.putArray("groups");
-        for (GroupListing group : groups) {
-            ObjectNode row = rows.addObject()
-                    .put("name", group.groupId())
-                    .put("type", group.type().map(String::valueOf).orElse(""))
-                    .put("state", group.groupState().map(String::valueOf).orElse(""));
-            Optional.ofNullable(positions.get(group.groupId())).ifPresent(each -> row.put("lag", lag(each, ends)));
-        }
-        return AdminResponse.json(AdminResponse.OK, page);
-    }
-
-    private static long lag(Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> ends) {
-        return positions.entrySet().stream()
-                .mapToLong(
-                        each -> ends.getOrDefault(each.getKey(), each.getValue().offset())
-                                - each.getValue().offset())
-                .sum();
-    }
-
-    /** Committed offsets of each group; partitions without a commit are absent. */
-    private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin kafka, List<String> groups) {
-        Map<String, Map<TopicPartition, OffsetAndMetadata>> found = new HashMap<>();
-        if (!groups.isEmpty()) {
-            get(kafka.listConsumerGroupOffsets(groups.stream()
-                                    .collect(Collectors.toMap(each -> each, _ -> new ListConsumerGroupOffsetsSpec())))
-                            .all())
-                    .forEach((group, read) -> found.put(
-                            group,
-                            read.entrySet().stream()
-                                    .filter(each -> each.getValue() != null)
-                                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
-        }
-        return found;
-    }
-
-    private AdminResponse group(AdminRequest question, Caller caller) {
-        String name = name(question);
-        requireRead(caller, "group", name);
-        Admin kafka = admin();
-        Map<TopicPartition, OffsetAndMetadata> positions =
-                positions(kafka, List.of(name)).getOrDefault(name, Map.of());
-        Map<TopicPartition, Long> ends = offsets(kafka, positions.keySet(), OffsetSpec.latest());
-        ObjectNode page = Json.object().put("name", name);
-        ArrayNode partitions = page.putArray("partitions");
-        positions.entrySet().stream()
-                .sorted(Comparator.comparing((Map.Entry<TopicPartition, OffsetAndMetadata> each) ->
-                                each.getKey().topic())
-                        .thenComparingInt(each -> each.getKey().partition()))
-                .forEach(each -> {
-                    long end = ends.getOrDefault(each.getKey(), 0L);
-                    partitions
-                            .addObject()
-                            .put("topic", each.getKey().topic())
-                            .put("partition", each.getKey().partition())
-                            .put("position", each.getValue().offset())
-                            .put("end", end)
-                            .put("lag", end - each.getValue().offset());
-                });
-        return AdminResponse.json(AdminResponse.OK, page);
     }
 
     @Override

@@ -140,6 +140,15 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         TopicCreator.class,
                         new TopicCreator(() -> service.running().orElseThrow().client()));
         node.services().offer(Topics.class, service.topics);
+        TopicResource topics = new TopicResource(
+                service.topics::administration,
+                Integer.parseInt(config.settings().getOrDefault("num.partitions", "1")));
+        node.api().serve(topics);
+        node.api().serve(new QueueResource(topics));
+        node.api().serve(service.feeds);
+        new ConsumerGroups(() ->
+                        service.used.getCount() == 0 ? Optional.of(service.topics.administration()) : Optional.empty())
+                .register(node);
         service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
         KafkaMetrics.bind(

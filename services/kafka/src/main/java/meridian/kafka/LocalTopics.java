@@ -6,7 +6,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -16,9 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.base.Poll;
 import meridian.component.Topics;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /** {@link Topics} over the inter-broker port. Its clients are created at their first use. */
 final class LocalTopics implements Topics, AutoCloseable {
     private static final int START_POLLS = 600;
+    private static final Duration FIRST_START_TIMEOUT = Duration.ofMinutes(2);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Map<String, Object> ADMIN =
             Map.of("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000);
@@ -232,7 +234,7 @@ final class LocalTopics implements Topics, AutoCloseable {
         return offsets(admin, partitions, spec, IsolationLevel.READ_COMMITTED);
     }
 
-    private static Map<TopicPartition, Long> offsets(
+    static Map<TopicPartition, Long> offsets(
             Admin admin, List<TopicPartition> partitions, OffsetSpec spec, IsolationLevel isolation) {
         Map<TopicPartition, Long> offsets = new HashMap<>();
         await(admin.listOffsets(
@@ -253,6 +255,17 @@ final class LocalTopics implements Topics, AutoCloseable {
                 .filter(ids)
                 .toList();
         await(admin().fenceProducers(open).all());
+    }
+
+    /** Returns the client for administration. Once it exists it uses the other brokers too, so it need not wait for this node's. */
+    Admin administration() {
+        synchronized (this) {
+            if (admin != null) {
+                return admin;
+            }
+        }
+        Poll.until(FIRST_START_TIMEOUT, this::start);
+        return admin();
     }
 
     private Admin admin() {
@@ -292,10 +305,11 @@ final class LocalTopics implements Topics, AutoCloseable {
             throw new Refusal("A request to Kafka was interrupted.");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                throw new Refusal("A request to Kafka failed: the topic does not exist.");
+                throw new Refusal(Refusal.Code.NOT_FOUND, "A request to Kafka failed: the topic does not exist.");
             }
-            throw new Refusal("A request to Kafka failed: "
-                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+            throw new Refusal(
+                    e.getCause() instanceof RetriableException ? Refusal.Code.UNKNOWN_OUTCOME : Refusal.Code.REFUSED,
+                    "A request to Kafka failed: " + Tasks.messageOf(e));
         }
     }
 

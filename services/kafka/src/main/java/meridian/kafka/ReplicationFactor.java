@@ -35,9 +35,6 @@ public final class ReplicationFactor {
     static final int MAX = 3;
     static final String KEY = "replication";
 
-    /** A topic with one replica keeps it if it has this setting of its own. */
-    public static final Map<String, String> SINGLE_REPLICA = Map.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1");
-
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationFactor.class);
 
     /** So many steps in a row must find no work, because controllers get a new default, and brokers a new topic, with a delay. */
@@ -67,7 +64,7 @@ public final class ReplicationFactor {
     }
 
     public static boolean isSingleReplica(Map<String, String> topicSettings) {
-        return topicSettings.entrySet().containsAll(SINGLE_REPLICA.entrySet());
+        return topicSettings.entrySet().containsAll(TopicKind.SINGLE_REPLICA.entrySet());
     }
 
     /**

@@ -264,4 +264,15 @@ class KafkaAccessControlTest {
     private Map<String, Object> anonymous() {
         return settings(port);
     }
+
+    @Test
+    void a_writer_sees_its_topic_but_not_its_settings() {
+        commands.done("kafka topic set receipts --set retention.ms=123456789 --user root");
+
+        assertThat(commands.done("kafka topic show receipts -o json --user anna"))
+                .contains("partitions")
+                .doesNotContain("123456789");
+        assertThat(commands.fails("kafka topic delete receipts --yes --user anna"))
+                .contains("Permission denied");
+    }
 }

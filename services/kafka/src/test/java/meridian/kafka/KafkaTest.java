@@ -25,8 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import meridian.base.Bytes;
+import meridian.base.Machine;
 import meridian.command.HttpJson;
 import meridian.files.FilesComponent;
+import meridian.server.Json;
 import meridian.store.Operation;
 import meridian.store.Outbox;
 import meridian.store.Store;
@@ -299,7 +301,7 @@ class KafkaTest {
         assertThat(commands.done("kafka topic watch prices --from-beginning --count 1 --output json"))
                 .contains("price/pears");
         assertThat(commands.done("kafka changes list")).containsPattern("prices +price/ +shop");
-        assertThat(request("groups").toString()).doesNotContain("meridian-outbox", "meridian-changes");
+        assertThat(commands.done("kafka group list")).doesNotContain("meridian-outbox", "meridian-changes");
         assertThat(commands.fails("kafka changes create prices --from-keys p --space nowhere"))
                 .contains("no Raft space nowhere");
     }
@@ -370,8 +372,13 @@ class KafkaTest {
         assertThat(request("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
         assertThat(request("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
         assertThat(request("topic?name=first").at("/partitions/0/end").asLong()).isPositive();
-        assertThat(request("groups").at("/groups").findValuesAsText("name")).contains("billing");
-        assertThat(request("group?name=billing").at("/partitions/0/topic").asText())
+        assertThat(commands.done("kafka group list -o json")).contains("billing");
+        assertThat(Json.decode(
+                                Bytes.utf8(commands.done("kafka group show billing -o json"))
+                                        .array(),
+                                JsonNode.class)
+                        .at("/0/topic")
+                        .asText())
                 .isEqualTo("first");
     }
 
@@ -480,7 +487,7 @@ class KafkaTest {
         cluster.setFreeDisk(0, 0.09);
         try (KafkaProducer<String, String> producer = producer(settings)) {
             await(true, () -> isRefusedForStorage(producer, "filling"));
-            commands.done("kafka topic delete filling");
+            commands.done("kafka topic delete filling --yes");
             assertThat(commands.done("kafka topic consume first")).isEqualToIgnoringNewLines("12");
         } finally {
             cluster.setFreeDisk(0, 1);
@@ -502,5 +509,42 @@ class KafkaTest {
 
     private Map<String, Object> anonymous() {
         return settings(port);
+    }
+
+    @Test
+    void a_missing_topic_is_named() {
+        assertThat(commands.fails("kafka topic show x")).isEqualToIgnoringNewLines("Topic \"x\" does not exist.");
+    }
+
+    @Test
+    void fsync_cannot_contradict_the_setting_that_implements_it() {
+        commands.done("kafka topic create rare --set flush.messages=1000");
+
+        assertThat(commands.fails("kafka topic set rare --fsync")).contains("contradicts");
+        assertThat(commands.done("kafka topic set rare --fsync --set flush.messages= -o yaml"))
+                .contains("fsync: true")
+                .doesNotContain("flush");
+    }
+
+    @Test
+    void the_setting_that_keeps_one_replica_can_be_set() {
+        commands.done("kafka topic create alone --set min.insync.replicas=1");
+
+        assertThat(commands.done("kafka topic show alone")).contains("min.insync.replicas=1");
+    }
+
+    @Test
+    void an_application_has_a_queue_without_its_topics() {
+        commands.done("kafka queue create tasks");
+        commands.done("kafka queue set tasks --partitions 2");
+
+        assertThat(commands.done("export shop --all")).contains("tasks:").doesNotContain("tasks.dead");
+        Path file = cluster.home().resolve("both.yaml");
+        Machine.disk()
+                .replace(
+                        file,
+                        Bytes.utf8("{name: both, home: local, survive: none, queues: {q: }, topics: {q.dead: }}")
+                                .array());
+        assertThat(commands.fails("diff " + file)).contains("is a part of queue \"q\"");
     }
 }

@@ -120,7 +120,7 @@ class TopicBackupTest {
                 () -> Set.copyOf(GroupBackup.readAll(admin).getOrDefault("jobs", List.of()));
         Set<GroupBackup> before = groups.get();
         MemoryBackup backup = new MemoryBackup("topic").take(cluster.node(0));
-        commands.done("kafka queue delete jobs");
+        commands.done("kafka queue delete jobs --yes");
         await(Set.of(), groups);
 
         backup.restore(cluster.node(0), "jobs", "jobs");

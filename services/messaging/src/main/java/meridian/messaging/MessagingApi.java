@@ -2,20 +2,14 @@ package meridian.messaging;
 
 import java.util.List;
 import meridian.command.ApiCall;
-import meridian.messaging.bridge.Bridge;
-import meridian.messaging.bridge.Bridges;
 import meridian.messaging.protocol.ClientStatus;
 
-/** The operations behind {@code meridian message top} and {@code bridge}, and the console's page. */
+/** The endpoint behind {@code meridian message top} and the console's page. */
 public final class MessagingApi {
-    public static final ApiCall<Boolean, NodeStatus[]> TOP =
-            new ApiCall<>("messaging", "top", Boolean.class, NodeStatus[].class);
-    public static final ApiCall<Bridge, Boolean> CREATE_BRIDGE =
-            new ApiCall<>("messaging", "create-bridge", Bridge.class, Boolean.class);
-    public static final ApiCall<String, Boolean> DELETE_BRIDGE =
-            new ApiCall<>("messaging", "delete-bridge", String.class, Boolean.class);
-    public static final ApiCall<Boolean, Bridges.Status[]> BRIDGES =
-            new ApiCall<>("messaging", "bridges", Boolean.class, Bridges.Status[].class);
+    public static final ApiCall<ApiCall.None, NodeStatus[]> TOP = ApiCall.of(
+            "GET messaging/top",
+            "Returns each node's load, busiest clients and most subscribed subjects.",
+            NodeStatus[].class);
 
     private MessagingApi() {}
 

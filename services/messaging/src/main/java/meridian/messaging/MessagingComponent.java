@@ -17,7 +17,9 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.component.api.ResourceKind;
 import meridian.messaging.RunningMessaging.Details;
+import meridian.messaging.bridge.BridgeKind;
 import meridian.messaging.command.MessageCommands;
 import meridian.messaging.protocol.Rights;
 import meridian.messaging.route.MessagingConfig;
@@ -76,6 +78,11 @@ public final class MessagingComponent implements Component<MessagingConfig> {
     @Override
     public List<Chart> charts() {
         return List.of(Chart.rate("natsMessages", "NATS messages", Meters.of("meridian.messaging.received")));
+    }
+
+    @Override
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(BridgeKind.KIND);
     }
 
     @Override

@@ -9,7 +9,7 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.cluster.Rpc;
 import meridian.cluster.Site;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.messaging.protocol.ClientStatus;
 import meridian.messaging.protocol.Rights;
 import meridian.messaging.protocol.Server;
@@ -71,7 +71,7 @@ final class Monitor {
                 broker.stats().get(Total.DELIVERED));
     }
 
-    MessagingApi.NodeStatus[] top(UserApi.Request request) {
+    MessagingApi.NodeStatus[] top(Request request) {
         request.require(
                 "",
                 Optional.of("Permission denied: a role must grant a permission `--on subject`.")
@@ -80,7 +80,7 @@ final class Monitor {
     }
 
     private MessagingApi.NodeStatus status(String user) {
-        Authorizer authorizer = broker.node().access().authorizer(UserApi.callerOf(user));
+        Authorizer authorizer = broker.node().access().authorizer(Request.callerOf(user));
         double seconds = Math.max(1, last.nanos - previous.nanos) / 1e9;
         Site self = broker.node().cluster().self();
         return new MessagingApi.NodeStatus(

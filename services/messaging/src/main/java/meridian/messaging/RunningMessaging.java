@@ -2,7 +2,6 @@ package meridian.messaging;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +15,6 @@ import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Subjects;
-import meridian.component.UserApi;
 import meridian.messaging.bridge.Bridges;
 import meridian.messaging.bridge.Requests;
 import meridian.messaging.mesh.Mesh;
@@ -26,7 +24,6 @@ import meridian.messaging.protocol.Server;
 import meridian.messaging.route.Broker;
 import meridian.messaging.route.FlowControl;
 import meridian.messaging.route.MessagingConfig;
-import meridian.server.AdminHandler;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
@@ -46,7 +43,7 @@ final class RunningMessaging implements RunningComponent {
     private final Server server;
     private final Mesh mesh;
     private final Monitor monitor;
-    private final UserApi api;
+
     private final List<Listener> listeners;
     private final Bridges bridges;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
@@ -80,11 +77,8 @@ final class RunningMessaging implements RunningComponent {
                                 config.connectionsMax(),
                                 Optional.empty()));
         this.bridges = new Bridges(broker, this::start);
-        this.api = new UserApi(node, Rights.KIND);
-        api.local(MessagingApi.TOP, (request, _) -> monitor.top(request));
-        api.read(MessagingApi.BRIDGES, (request, _) -> bridges.list(request));
-        api.audited(MessagingApi.CREATE_BRIDGE, bridges::create);
-        api.audited(MessagingApi.DELETE_BRIDGE, bridges::delete);
+        node.api().forUsersOf(Rights.KIND).local(MessagingApi.TOP, (request, _) -> monitor.top(request));
+        node.api().serve(bridges);
         node.services().offer(Subjects.class, new Requests(broker, this::start));
         mesh.serve(() -> {
             start();
@@ -187,11 +181,6 @@ final class RunningMessaging implements RunningComponent {
     public List<String> pendingHandover(NodeId member) {
         int left = member.equals(node.links().self()) ? server.connections() : 0;
         return left == 0 ? List.of() : List.of(Formats.count(left, "client") + " to disconnect");
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     /** Lame duck mode, until the clients have left and their last messages are passed on. */

@@ -10,6 +10,7 @@ import meridian.base.Poll;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
+import meridian.component.api.Item;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Catalog;
@@ -96,7 +97,7 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
             archive.deleteAll("");
             archive.load(records);
             provisioning.add(
-                    new SqlApi.Create(name, null, null, null),
+                    new SqlApi.Create(name, null, null),
                     source.major,
                     provisioning.adapt(source.spec, source.major),
                     new Database.Origin(

@@ -15,10 +15,9 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
-import meridian.component.application.ResourceType;
+import meridian.component.api.ResourceKind;
 import meridian.postgres.RunningPostgres.Details;
 import meridian.postgres.catalog.PostgresConfig;
-import meridian.postgres.command.DatabaseResource;
 import meridian.postgres.command.LibpqVariables;
 import meridian.postgres.command.SqlCommands;
 import meridian.postgres.server.Login;
@@ -81,8 +80,8 @@ public final class PostgresComponent implements Component<PostgresConfig> {
     }
 
     @Override
-    public Optional<ResourceType<?>> resourceType() {
-        return Optional.of(new DatabaseResource());
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(DatabaseKind.KIND);
     }
 
     @Override

@@ -35,15 +35,6 @@ record Provisioning(Instances host, Frontend frontend) {
             .withZone(ZoneOffset.UTC);
     private static final int INITIAL_TIMELINE = 1;
 
-    void create(SqlApi.Create request) {
-        add(request, request.major(), usual(), null);
-    }
-
-    /** Refuses a database for which too few nodes have PostgreSQL, and creates nothing. */
-    void check(SqlApi.Create request) {
-        plan(request, request.major(), usual(), null);
-    }
-
     /** For a database from another cluster, whose regions this one may lack. */
     Spec adapt(Spec spec, int major) {
         boolean fits = new Placer(
@@ -73,7 +64,7 @@ record Provisioning(Instances host, Frontend frontend) {
     /** Returns when it commits. An existing database is left as it is. */
     void ensure(String name) {
         if (host.catalog().find(name).isEmpty()) {
-            create(new SqlApi.Create(name, null, null, null));
+            add(new SqlApi.Create(name, null, null), null, usual(), null);
         }
         Refusal.unless(
                 Poll.until(Duration.ofMinutes(1), () -> health(name).commits()),
@@ -88,7 +79,7 @@ record Provisioning(Instances host, Frontend frontend) {
 
     /** Returns false if the source has no working primary, so that the archive may lack the last commits. */
     boolean restore(SqlApi.Recover request) {
-        Health health = health(request.source());
+        Health health = health(request.name());
         Database source = health.database();
         Optional<Instant> time = Optional.ofNullable(request.time()).map(Instant::parse);
         Refusal.unless(
@@ -128,8 +119,15 @@ record Provisioning(Instances host, Frontend frontend) {
                 .create(plan(request, wanted, defaults, origin), host.config().databasesMax());
     }
 
-    private Database plan(
-            SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
+    /** Returns the newest of the versions that most nodes have, with those nodes. */
+    Optional<Map.Entry<Integer, Set<NodeId>>> version(@Nullable Integer wanted) {
+        return host.peers().versions().descendingMap().entrySet().stream()
+                .filter(each -> wanted == null || wanted.equals(each.getKey()))
+                .max(Comparator.comparingInt(each -> each.getValue().size()));
+    }
+
+    /** Refuses a database for which too few nodes have PostgreSQL, and creates nothing. */
+    Database plan(SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
         requireValid(request.name());
         String survive = Objects.requireNonNullElse(
                 request.survive(), defaults.survival().word());
@@ -141,10 +139,7 @@ record Provisioning(Instances host, Frontend frontend) {
                 defaults.parameters(),
                 defaults.backupIntervalMillis(),
                 host.node().services().find(Buckets.class).isPresent() ? defaults.retentionMillis() : 0);
-        // The newest of the versions that most nodes have.
-        Map.Entry<Integer, Set<NodeId>> version = host.peers().versions().descendingMap().entrySet().stream()
-                .filter(each -> wanted == null || wanted.equals(each.getKey()))
-                .max(Comparator.comparingInt(each -> each.getValue().size()))
+        Map.Entry<Integer, Set<NodeId>> version = version(wanted)
                 .orElseThrow(() -> new Refusal(
                         "No node has PostgreSQL" + (wanted == null ? "" : " " + wanted) + ". " + Installation.ADVICE));
         List<String> nodes =

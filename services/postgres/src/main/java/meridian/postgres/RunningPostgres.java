@@ -22,7 +22,6 @@ import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.PlannedRestart;
@@ -30,7 +29,6 @@ import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
 import meridian.postgres.server.PostgresException;
-import meridian.server.AdminHandler;
 import meridian.server.MetricSource;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -48,7 +46,7 @@ final class RunningPostgres implements RunningComponent {
     private final NodeContext node;
     private final Instances instances;
     private final Frontend frontend;
-    private final UserApi api;
+
     private final Job activation;
     private final List<Runnable> subscriptions;
     private volatile List<Job> jobs = List.of();
@@ -65,7 +63,7 @@ final class RunningPostgres implements RunningComponent {
         this.frontend = new Frontend(node, config, instances.catalog(), instances.backends());
         Provisioning provisioning = new Provisioning(instances, frontend);
         node.services().offer(Provisioning.class, provisioning);
-        this.api = new SqlOperations(provisioning).register();
+        new SqlOperations(provisioning).register();
         this.activation = node.jobs().every("activate", IDLE_INTERVAL, this::activate);
         this.subscriptions = List.of(
                 instances.catalog().watch(this::trigger), node.links().onDisconnect(() -> jobs.forEach(Job::trigger)));
@@ -290,11 +288,6 @@ final class RunningPostgres implements RunningComponent {
     @Override
     public Optional<BackupSource> backupSource() {
         return Optional.of(new DatabaseSource(new Provisioning(instances, frontend)));
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     /** When all nodes stop together, the primary may be the first. That must not cause a failover. */

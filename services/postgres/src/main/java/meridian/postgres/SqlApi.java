@@ -1,66 +1,79 @@
 package meridian.postgres;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import meridian.command.ApiCall;
-import meridian.component.application.Quota;
 import meridian.postgres.catalog.Backup;
-import meridian.postgres.catalog.Spec;
 import org.jspecify.annotations.Nullable;
 
-/** The operations behind {@code meridian sql} and the console's page. */
+/** The actions on databases, besides those of {@link DatabaseKind}, and the records of their status. */
 public final class SqlApi {
     /** The regular expression for the names of databases. */
     public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
 
-    public static final ApiCall<Create, Boolean> CREATE = call("create", Create.class, Boolean.class);
-    public static final ApiCall<Create, Boolean> CHECK = call("check", Create.class, Boolean.class);
-    public static final ApiCall<Boolean, Quota> QUOTA = Quota.call(CREATE.component());
-    public static final ApiCall<Recover, Boolean> RESTORE = call("restore", Recover.class, Boolean.class);
-    public static final ApiCall<Boolean, Status[]> LIST = call("list", Boolean.class, Status[].class);
-    public static final ApiCall<String, Status> STATUS = call("status", String.class, Status.class);
-    public static final ApiCall<String, Details> SHOW = call("show", String.class, Details.class);
-    public static final ApiCall<Boolean, Endpoint> ENDPOINT = call("endpoint", Boolean.class, Endpoint.class);
-    public static final ApiCall<Change, Boolean> SET = call("set", Change.class, Boolean.class);
+    public static final ApiCall<String, Status> STATUS = ApiCall.named(
+            "GET databases/{name}/status",
+            "Returns the state of a database's replicas, without querying it.",
+            Status.class);
 
-    /** These return the epoch that they end. */
-    public static final ApiCall<OnNode, Long> SWITCHOVER = call("switchover", OnNode.class, Long.class);
+    public static final ApiCall<ApiCall.None, Endpoint> ENDPOINT =
+            ApiCall.of("GET postgres/endpoint", "Returns the read-write port of this node.", Endpoint.class);
 
-    public static final ApiCall<OnNode, Long> FORCE = call("force", OnNode.class, Long.class);
-    public static final ApiCall<OnNode, Boolean> RESTART = call("restart", OnNode.class, Boolean.class);
-    public static final ApiCall<OnNode, String[]> LOGS = call("logs", OnNode.class, String[].class);
+    public static final ApiCall<Recover, Boolean> RESTORE = new ApiCall<>(
+            "POST databases/{name}/restore",
+            "Begins to create a copy of a database as it was at a point in time. Returns false if the copy may lack the last commits.",
+            Recover.class,
+            Boolean.class);
 
-    /** Returns the number of the request. */
-    public static final ApiCall<String, Long> BACKUP = call("backup", String.class, Long.class);
+    public static final ApiCall<Switchover, Long> SWITCHOVER = new ApiCall<>(
+            "POST databases/{name}/switchover",
+            "Begins to make a standby the primary, and returns the timeline that ends.",
+            Switchover.class,
+            Long.class);
 
-    public static final ApiCall<String, Boolean> DELETE = call("delete", String.class, Boolean.class);
+    public static final ApiCall<OnNode, Boolean> RESTART = new ApiCall<>(
+            "POST databases/{name}/restart", "Begins to restart one replica.", OnNode.class, Boolean.class);
+
+    public static final ApiCall<OnNode, String[]> LOGS = new ApiCall<>(
+            "GET databases/{name}/logs", "Returns the end of a server's log.", OnNode.class, String[].class);
+
+    public static final ApiCall<String, Long> BACKUP = ApiCall.named(
+            "POST databases/{name}/backup",
+            "Requests a base backup, and returns the number of the request.",
+            Long.class);
 
     private SqlApi() {}
 
-    private static <Q, R> ApiCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
-        return new ApiCall<>("postgres", name, request, response);
-    }
-
-    /** Null stands for the default, here and below. */
+    /** A new database. Null stands for the default. */
     public record Create(
+            String name, @Nullable String home, @Nullable String survive) {}
+
+    public record Recover(
             String name,
-            @Nullable String home,
-            @Nullable String survive,
-            @Nullable Integer major) {}
 
-    /** @param time in ISO 8601 */
-    public record Recover(String source, @Nullable String time, Create copy) {}
+            @JsonPropertyDescription("The copy has the commits before this time, in ISO 8601 (default: all commits).")
+            @Nullable
+            String time,
 
-    /** @param parameters an empty value resets one */
-    public record Change(
+            @JsonPropertyDescription("The new database. Its placement is by default that of the source.")
+            Create copy) {}
+
+    public record Switchover(
             String name,
-            Map<String, String> parameters,
-            @Nullable String home,
-            @Nullable Long backupIntervalMillis,
-            @Nullable Long retentionMillis) {}
 
-    public record OnNode(String name, @Nullable String node) {}
+            @JsonPropertyDescription("The new primary (default: a standby, in the home region if there is one).")
+            @Nullable
+            String to,
+
+            @JsonPropertyDescription("Promote it although too many replicas are lost for a failover.")
+            boolean acceptDataLoss) {}
+
+    public record OnNode(
+            String name,
+
+            @JsonPropertyDescription("The replica (default: the primary).") @Nullable
+            String node) {}
 
     /** The read-write port of the node that responds. */
     public record Endpoint(String host, int port, boolean tls, String error) {}
@@ -107,12 +120,9 @@ public final class SqlApi {
             long starts,
             String error) {}
 
-    /** @param contents null if the primary does not respond */
+    /** @param contents null in a list, and if the primary does not respond */
     public record Details(
-            Status status,
-            Spec spec,
-            List<Backup> backups,
-            @Nullable Contents contents) {}
+            Status status, List<Backup> backups, @Nullable Contents contents) {}
 
     /** @param pendingRestart the parameters that take effect at the next restart */
     public record Contents(long bytes, List<String> pendingRestart, List<TableRows> tables) {}

@@ -1,37 +1,27 @@
 package meridian.postgres;
 
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.command.ApiCall;
-import meridian.component.Buckets;
 import meridian.component.Formats;
-import meridian.component.UserApi;
-import meridian.component.application.Quota;
+import meridian.component.api.Endpoints;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
-import meridian.postgres.catalog.Spec;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.server.Login;
-import meridian.postgres.server.Parameters;
 import meridian.postgres.server.PostgresException;
 import meridian.server.Refusal;
 
 /** The handlers of {@link SqlApi}. */
 final class SqlOperations {
-    private static final int PARAMETERS_MAX = 100;
-    private static final long BACKUP_INTERVAL_MIN = Duration.ofMinutes(1).toMillis();
 
     /** A standby reports a synchronized slot only with its next poll. */
     private static final Duration SLOTS_TIMEOUT = Duration.ofSeconds(2);
@@ -40,62 +30,43 @@ final class SqlOperations {
     private final Provisioning provisioning;
     private final Catalog catalog;
     private final Cluster cluster;
-    private final UserApi api;
+    private final Endpoints api;
 
     SqlOperations(Provisioning provisioning) {
         this.host = provisioning.host();
         this.provisioning = provisioning;
         this.catalog = host.catalog();
         this.cluster = host.node().cluster();
-        this.api = new UserApi(host.node(), Login.KIND);
+        this.api = host.node().api().forUsersOf(Login.KIND);
     }
 
-    UserApi register() {
-        api.read(SqlApi.LIST, (request, _) -> list(request));
-        api.read(SqlApi.STATUS, (request, name) -> status(visible(request, name)));
-        api.read(SqlApi.SHOW, this::show);
-        Quota.serve(
-                api,
-                SqlApi.QUOTA,
-                () -> new Quota(
-                        "postgres.databases-max",
-                        host.config().databasesMax(),
-                        catalog.all().size()));
+    void register() {
+        DatabaseResource databases = new DatabaseResource(provisioning, host, catalog);
+        host.node().api().serve(databases);
+        api.read(SqlApi.STATUS, (request, name) -> {
+            request.require(Login.KIND, Permission.Action.READ, name);
+            return databases.details(provisioning.health(name), null).status();
+        });
         api.read(SqlApi.ENDPOINT, (_, _) -> endpoint());
-        api.read(SqlApi.CHECK, (request, create) -> {
-            request.require(Login.KIND, Permission.Action.ADMIN, create.name());
-            provisioning.check(create);
-            return true;
-        });
-        forAdmins(SqlApi.CREATE, SqlApi.Create::name, (_, create) -> {
-            provisioning.create(create);
-            return true;
-        });
         // The copy has the source's functions and parameters, so reading it is not enough.
-        forAdmins(SqlApi.RESTORE, SqlApi.Recover::source, (request, restore) -> {
+        forAdmins(SqlApi.RESTORE, SqlApi.Recover::name, (request, restore) -> {
             request.require(Login.KIND, Permission.Action.ADMIN, restore.copy().name());
             return provisioning.restore(restore);
         });
-        forAdmins(SqlApi.SET, SqlApi.Change::name, this::set);
-        forAdmins(SqlApi.SWITCHOVER, SqlApi.OnNode::name, (_, target) -> switchOver(target));
-        forAdmins(SqlApi.FORCE, SqlApi.OnNode::name, (_, target) -> force(target));
+        forAdmins(SqlApi.SWITCHOVER, SqlApi.Switchover::name, (_, wanted) -> {
+            SqlApi.OnNode target = new SqlApi.OnNode(wanted.name(), wanted.to());
+            Refusal.unless(!wanted.acceptDataLoss() || wanted.to() != null, "Name the surviving replica with --to.");
+            return wanted.acceptDataLoss() ? force(target) : switchOver(target);
+        });
         forAdmins(SqlApi.RESTART, SqlApi.OnNode::name, (_, target) -> restart(target));
         forAdmins(
                 SqlApi.LOGS,
                 SqlApi.OnNode::name,
                 (_, target) -> host.peers().log(catalog.require(target.name()), nodeOf(target)));
         forAdmins(SqlApi.BACKUP, name -> name, (_, name) -> backUp(provisioning.health(name)));
-        forAdmins(SqlApi.DELETE, name -> name, (_, name) -> {
-            Refusal.unless(
-                    !catalog.isRestoreSource(catalog.require(name).id()),
-                    "Another database is being restored from its backups.");
-            catalog.delete(name);
-            return true;
-        });
-        return api;
     }
 
-    private <Q, R> void forAdmins(ApiCall<Q, R> call, Function<Q, String> name, UserApi.Handler<Q, R> handler) {
+    private <Q, R> void forAdmins(ApiCall<Q, R> call, Function<Q, String> name, Endpoints.Handler<Q, R> handler) {
         api.audited(call, (request, body) -> {
             request.require(Login.KIND, Permission.Action.ADMIN, name.apply(body));
             try {
@@ -104,36 +75,6 @@ final class SqlOperations {
                 throw new Refusal("A node failed: " + e.getMessage());
             }
         });
-    }
-
-    private Health visible(UserApi.Request request, String name) {
-        request.require(Login.KIND, Permission.Action.READ, name);
-        return provisioning.health(name);
-    }
-
-    private SqlApi.Status status(Health health) {
-        return health.status(
-                cluster.members(), catalog.backups(health.database().id()));
-    }
-
-    private SqlApi.Status[] list(UserApi.Request request) {
-        List<Database> visible = catalog.all().stream()
-                .filter(each -> request.may(Login.KIND, Permission.Action.READ, each.name()))
-                .toList();
-        Map<String, Map<String, InstanceStatus>> survey = host.peers().survey(visible);
-        return visible.stream()
-                .map(each -> status(new Health(each, survey.getOrDefault(each.id(), Map.of()))))
-                .toArray(SqlApi.Status[]::new);
-    }
-
-    private SqlApi.Details show(UserApi.Request request, String name) {
-        Health health = visible(request, name);
-        Database database = health.database();
-        return new SqlApi.Details(
-                status(health),
-                database.spec(),
-                catalog.backups(database.id()),
-                host.peers().contents(database).orElse(null));
     }
 
     private SqlApi.Endpoint endpoint() {
@@ -147,63 +88,6 @@ final class SqlOperations {
                 listen.port(),
                 host.config().port().tls().isPresent(),
                 provisioning.frontend().bindError().orElse(""));
-    }
-
-    private boolean set(UserApi.Request request, SqlApi.Change change) {
-        change.parameters()
-                .forEach((name, value) -> Parameters.requireAllowed(
-                        name, value, UserApi.ownerDenial(request.user(), "parameter " + name)));
-        catalog.update(change.name(), database -> {
-            Spec spec = changed(database.spec(), change);
-            Database next = database.with(
-                    spec,
-                    change.home() == null
-                            ? database.nodes()
-                            : new Placer(
-                                            cluster,
-                                            catalog.all(),
-                                            host.peers().versions().getOrDefault(database.major(), Set.of()))
-                                    .require(spec, database.nodes()));
-            if (!spec.home().equals(database.spec().home())) {
-                provisioning.health(change.name()).requireSlotsOn(database.nodes());
-            }
-            if (!change.parameters().isEmpty()) {
-                Collection<String> objections = host.peers().check(next);
-                Refusal.unless(!objections.isEmpty(), "No replica could check the parameters.");
-                objections.forEach(objection ->
-                        Refusal.unless(objection.isEmpty(), "PostgreSQL rejects the parameters: " + objection));
-            }
-            return next;
-        });
-        return true;
-    }
-
-    private Spec changed(Spec old, SqlApi.Change change) {
-        Map<String, String> parameters = new TreeMap<>(old.parameters());
-        parameters.putAll(change.parameters());
-        parameters.values().removeIf(String::isEmpty);
-        Spec spec = new Spec(
-                Objects.requireNonNullElse(change.home(), old.home()),
-                old.survival(),
-                parameters,
-                Objects.requireNonNullElse(change.backupIntervalMillis(), old.backupIntervalMillis()),
-                Objects.requireNonNullElse(change.retentionMillis(), old.retentionMillis()));
-        Refusal.unless(
-                parameters.size() <= PARAMETERS_MAX, "A database has at most " + PARAMETERS_MAX + " parameters.");
-        Refusal.unless(
-                spec.backupIntervalMillis() >= BACKUP_INTERVAL_MIN && spec.retentionMillis() >= 0,
-                "Backups are at least a minute apart.");
-        Refusal.unless(
-                spec.retentionMillis() <= old.retentionMillis()
-                        || host.node().services().find(Buckets.class).isPresent(),
-                Maintenance.NO_FILES);
-        // WAL has been dropped since those were taken.
-        Refusal.unless(
-                old.retentionMillis() > 0
-                        || spec.retentionMillis() == 0
-                        || catalog.backups(catalog.require(change.name()).id()).isEmpty(),
-                "The old backups are still being deleted: try again.");
-        return spec;
     }
 
     /** The successor's region becomes the home, or the primary would move back. */

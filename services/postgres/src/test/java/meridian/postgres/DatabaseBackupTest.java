@@ -20,7 +20,7 @@ class DatabaseBackupTest {
             shop.query(0, "INSERT INTO t VALUES (2)");
 
             backup.restore(shop.cluster.node(0), "shop", "copy");
-            shop.commands.done("sql delete shop");
+            shop.commands.done("sql delete shop --yes");
             backup.restore(shop.cluster.node(0), "shop", "shop");
 
             assertThat(Databases.query(shop.port(0), "copy", "any", "SELECT n FROM t"))

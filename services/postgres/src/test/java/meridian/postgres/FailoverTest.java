@@ -283,7 +283,7 @@ class FailoverTest {
                     commands.done("sql switchover copy");
                     assertThat(Databases.query(shop.port(0), "copy", "any", "SELECT n FROM t ORDER BY n"))
                             .isEqualTo(rows);
-                    commands.done("sql delete copy");
+                    commands.done("sql delete copy --yes");
                 });
     }
 }

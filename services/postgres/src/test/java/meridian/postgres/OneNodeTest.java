@@ -246,7 +246,7 @@ class OneNodeTest {
                             "backup",
                             "restart",
                             "switchover",
-                            "delete",
+                            "delete --yes",
                             "set --home x",
                             "restore --as x")
                     .forEach(command -> assertThat(commands.fails("sql " + command + " " + name + " --user anna"))
@@ -321,7 +321,7 @@ class OneNodeTest {
         commands.done("sql create gone --user root");
         commands.done("sql backup gone --user root");
 
-        commands.done("sql delete gone --user root");
+        commands.done("sql delete gone --yes --user root");
 
         await(List.of(), () -> objects("gone-"));
         await(
@@ -332,5 +332,13 @@ class OneNodeTest {
                                 .toFile()
                                 .list((_, name) -> name.startsWith("gone")))
                         .length);
+    }
+
+    @Test
+    void a_database_whose_parameters_are_rejected_is_not_created() {
+        assertThat(commands.fails("sql create odd work_mem=much --user root"))
+                .contains("PostgreSQL rejects the parameters");
+
+        assertThat(commands.done("sql list --user root")).doesNotContain("odd");
     }
 }

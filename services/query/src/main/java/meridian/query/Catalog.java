@@ -9,7 +9,7 @@ import meridian.base.Spelling;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.server.Refusal;
 
 /**
@@ -51,14 +51,14 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
         return all;
     }
 
-    T get(UserApi.Request request, Action needed, String name) {
+    T get(Request request, Action needed, String name) {
         request.require(kind, needed, name);
         return find(name)
                 .orElseThrow(() -> new Refusal(
                         Spelling.unknown(noun, name, readable(request.user()).keySet())));
     }
 
-    void requireWritable(UserApi.Request request, String name) {
+    void requireWritable(Request request, String name) {
         request.require(kind, Action.ADMIN, name);
         if (!name.matches("[a-z][a-z0-9_-]{0,62}")) {
             throw new Refusal("The name of a " + noun
@@ -69,7 +69,7 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
         }
     }
 
-    boolean put(UserApi.Request request, String name, T definition) {
+    boolean put(Request request, String name, T definition) {
         requireWritable(request, name);
         synchronized (LISTING) {
             Map<String, T> next = all();
@@ -86,7 +86,7 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
         return true;
     }
 
-    boolean delete(UserApi.Request request, String name) {
+    boolean delete(Request request, String name) {
         var _ = get(request, Action.ADMIN, name);
         state.update(row(name)::delete);
         return true;

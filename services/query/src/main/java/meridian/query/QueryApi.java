@@ -14,42 +14,72 @@ import org.jspecify.annotations.Nullable;
 /** The operations behind {@code meridian query}, {@code meridian model} and the console's page. */
 public final class QueryApi {
     // These start a job on the node that receives them. The client polls it there.
-    public static final ApiCall<Query, Status> RUN = call("run", Query.class, Status.class);
-    public static final ApiCall<String, Status> PROFILE = call("profile", String.class, Status.class);
-    public static final ApiCall<NewView, Status> CREATE_VIEW = call("create-view", NewView.class, Status.class);
+    public static final ApiCall<Query, Status> RUN =
+            new ApiCall<>("POST queries/run", "Starts a job that runs a query.", Query.class, Status.class);
 
-    /** Its result is a {@link Model}. */
-    public static final ApiCall<NewModel, Status> CREATE_MODEL = call("create-model", NewModel.class, Status.class);
+    public static final ApiCall<Profile, Status> PROFILE = new ApiCall<>(
+            "POST queries/profile",
+            "Starts a job that describes the columns of a query's result.",
+            Profile.class,
+            Status.class);
 
-    /** Fails with the error of the job. */
-    public static final ApiCall<String, Status> POLL = call("poll", String.class, Status.class);
+    public static final ApiCall<NewView, Status> CREATE_VIEW = new ApiCall<>(
+            "PUT views/{name}", "Starts a job that checks a view, and stores it.", NewView.class, Status.class);
 
-    public static final ApiCall<String, Boolean> CANCEL = call("cancel", String.class, Boolean.class);
+    public static final ApiCall<NewModel, Status> CREATE_MODEL = new ApiCall<>(
+            "POST models/{name}",
+            "Starts a job that trains or imports a new version of a model. Its result is the model.",
+            NewModel.class,
+            Status.class);
 
-    /** The sources with a prefix that the user may read; objects only up to the next slash. */
-    public static final ApiCall<String, String[]> SOURCES = call("sources", String.class, String[].class);
+    public static final ApiCall<String, Status> POLL = ApiCall.named(
+            "POST queries/{name}/poll",
+            "Returns a job's progress and the next part of its result, or fails with its error.",
+            Status.class);
 
-    public static final ApiCall<Boolean, View[]> VIEWS = call("views", Boolean.class, View[].class);
-    public static final ApiCall<String, Boolean> DELETE_VIEW = call("delete-view", String.class, Boolean.class);
-    public static final ApiCall<Saved, Boolean> SAVE_QUERY = call("save-query", Saved.class, Boolean.class);
-    public static final ApiCall<Boolean, Saved[]> SAVED_QUERIES = call("saved-queries", Boolean.class, Saved[].class);
-    public static final ApiCall<String, Boolean> DELETE_QUERY = call("delete-query", String.class, Boolean.class);
+    public static final ApiCall<String, Boolean> CANCEL =
+            ApiCall.named("POST queries/{name}/cancel", "Cancels a job.", Boolean.class);
+
+    public static final ApiCall<Prefix, String[]> SOURCES = new ApiCall<>(
+            "GET queries/sources",
+            "Lists the sources that you may read; objects only up to the next slash.",
+            Prefix.class,
+            String[].class);
+
+    public static final ApiCall<ApiCall.None, View[]> VIEWS =
+            ApiCall.of("GET views", "Lists the views that you may read.", View[].class);
+    public static final ApiCall<String, Boolean> DELETE_VIEW =
+            ApiCall.named("DELETE views/{name}", "Deletes a view.", Boolean.class);
+
+    public static final ApiCall<Saved, Boolean> SAVE_QUERY =
+            new ApiCall<>("PUT saved-queries/{name}", "Creates or replaces a saved query.", Saved.class, Boolean.class);
+
+    public static final ApiCall<ApiCall.None, Saved[]> SAVED_QUERIES =
+            ApiCall.of("GET saved-queries", "Lists the saved queries that you may read.", Saved[].class);
+    public static final ApiCall<String, Boolean> DELETE_QUERY =
+            ApiCall.named("DELETE saved-queries/{name}", "Deletes a saved query.", Boolean.class);
+
     public static final ApiCall<Dashboard, Boolean> SAVE_DASHBOARD =
-            call("save-dashboard", Dashboard.class, Boolean.class);
-    public static final ApiCall<Boolean, Dashboard[]> DASHBOARDS = call("dashboards", Boolean.class, Dashboard[].class);
+            new ApiCall<>("PUT dashboards/{name}", "Creates or replaces a dashboard.", Dashboard.class, Boolean.class);
+
+    public static final ApiCall<ApiCall.None, Dashboard[]> DASHBOARDS =
+            ApiCall.of("GET dashboards", "Lists the dashboards that you may read.", Dashboard[].class);
     public static final ApiCall<String, Boolean> DELETE_DASHBOARD =
-            call("delete-dashboard", String.class, Boolean.class);
+            ApiCall.named("DELETE dashboards/{name}", "Deletes a dashboard.", Boolean.class);
+    public static final ApiCall<ApiCall.None, Model[]> MODELS =
+            ApiCall.of("GET models", "Lists the newest version of each model that you may read.", Model[].class);
 
-    /** The newest version of each model for an empty name, all versions for a name, or the one of {@code NAME@VERSION}. */
-    public static final ApiCall<String, Model[]> MODELS = call("models", String.class, Model[].class);
+    public static final ApiCall<String, Model[]> MODEL_VERSIONS = ApiCall.named(
+            "GET models/{name}", "Returns all versions of a model, or the one of NAME@VERSION.", Model[].class);
 
-    public static final ApiCall<String, Boolean> DELETE_MODEL = call("delete-model", String.class, Boolean.class);
+    public static final ApiCall<String, Boolean> DELETE_MODEL = ApiCall.named(
+            "DELETE models/{name}", "Deletes all versions of a model, or the one of NAME@VERSION.", Boolean.class);
 
     private QueryApi() {}
 
-    private static <Q, R> ApiCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
-        return new ApiCall<>("query", name, request, response);
-    }
+    public record Profile(String sql) {}
+
+    public record Prefix(@Nullable String prefix) {}
 
     public record Query(String sql, Task.ResultFormat format, int rowsMax) {}
 

@@ -13,7 +13,7 @@ import meridian.analysis.Task;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.base.Ticker;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
@@ -23,7 +23,7 @@ final class QueryJob {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
     final String id;
-    final UserApi.Request request;
+    final Request request;
     final SourceAccess access;
 
     /** The folder of the files that count for {@code query.scratch-size}. */
@@ -46,7 +46,7 @@ final class QueryJob {
     private long sent;
 
     /** @param afterwards stores what the task has made */
-    QueryJob(UserApi.Request request, Task task, Consumer<QueryJob> afterwards, Sources sources, Path parent) {
+    QueryJob(Request request, Task task, Consumer<QueryJob> afterwards, Sources sources, Path parent) {
         Environment ports = sources.node().environment();
         this.id = HexFormat.of().toHexDigits(ports.randomness().nextLong());
         this.request = request;

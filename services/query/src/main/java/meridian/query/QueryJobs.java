@@ -22,7 +22,7 @@ import meridian.analysis.Task;
 import meridian.base.OnDemandTimer;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
+import meridian.component.api.Request;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -70,7 +70,7 @@ final class QueryJobs implements AutoCloseable {
         this.folder = folder;
     }
 
-    QueryApi.Status start(UserApi.Request request, Task task, Consumer<QueryJob> afterwards) {
+    QueryApi.Status start(Request request, Task task, Consumer<QueryJob> afterwards) {
         if (config.workersMax() == 0) {
             throw new Refusal("This node runs no queries: see query.workers-max.");
         }
@@ -90,7 +90,7 @@ final class QueryJobs implements AutoCloseable {
         return poll(request, job.id);
     }
 
-    QueryApi.Status poll(UserApi.Request request, String id) {
+    QueryApi.Status poll(Request request, String id) {
         QueryJob job = find(request, id)
                 .orElseThrow(() ->
                         new Refusal("This node does not know the query; it was canceled, or the node was restarted."));
@@ -106,12 +106,12 @@ final class QueryJobs implements AutoCloseable {
         }
     }
 
-    boolean cancel(UserApi.Request request, String id) {
+    boolean cancel(Request request, String id) {
         find(request, id).ifPresent(this::forget);
         return true;
     }
 
-    private Optional<QueryJob> find(UserApi.Request request, String id) {
+    private Optional<QueryJob> find(Request request, String id) {
         return Optional.ofNullable(open.get(id))
                 .filter(job -> job.request.owner().equals(request.owner()));
     }

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.analysis.ModelCard;
@@ -17,7 +18,8 @@ import meridian.base.Disk;
 import meridian.base.Spelling;
 import meridian.cluster.Rpc;
 import meridian.component.Formats;
-import meridian.component.UserApi;
+import meridian.component.api.Endpoints;
+import meridian.component.api.Request;
 import meridian.pipeline.ModelName;
 import meridian.pipeline.Source;
 import meridian.server.Refusal;
@@ -47,19 +49,20 @@ final class QueryOperations {
                 new Catalog<>(sources.node().state(), "dashboard", Catalog.DASHBOARD, QueryApi.Dashboard.class);
     }
 
-    void register(UserApi api) {
+    void register(Endpoints api) {
         api.read(
                 QueryApi.RUN,
                 (request, query) -> run(
                         request,
                         query.sql(),
                         new Task.Query(query.sql(), query.format(), Math.clamp(query.rowsMax(), 0, TABLE_ROWS_MAX))));
-        api.read(QueryApi.PROFILE, (request, sql) -> run(request, sql, new Task.Profile(sql)));
+        api.read(QueryApi.PROFILE, (request, query) -> run(request, query.sql(), new Task.Profile(query.sql())));
         api.local(QueryApi.POLL, jobs::poll);
         api.local(QueryApi.CANCEL, jobs::cancel);
         api.read(
                 QueryApi.SOURCES,
-                (request, prefix) -> sources.names(request.user(), prefix).toArray(String[]::new));
+                (request, wanted) -> sources.names(request.user(), Objects.requireNonNullElse(wanted.prefix(), ""))
+                        .toArray(String[]::new));
 
         api.audited(QueryApi.CREATE_VIEW, this::createView);
         api.read(
@@ -95,16 +98,17 @@ final class QueryOperations {
         api.audited(QueryApi.CREATE_MODEL, this::createModel);
         api.read(
                 QueryApi.MODELS,
-                (request, name) -> (name.isEmpty()
-                                ? sources.models().names(request.user()).stream()
-                                        .flatMap(each -> sources.models().find(each).stream())
-                                : versions(request, Action.READ, name).stream())
-                        .map(sources.models()::describe)
-                        .toArray(QueryApi.Model[]::new));
+                (request, _) -> describe(sources.models().names(request.user()).stream()
+                        .flatMap(each -> sources.models().find(each).stream())));
+        api.read(QueryApi.MODEL_VERSIONS, (request, name) -> describe(versions(request, Action.READ, name).stream()));
         api.audited(QueryApi.DELETE_MODEL, (request, name) -> {
             versions(request, Action.ADMIN, name).forEach(sources.models()::delete);
             return true;
         });
+    }
+
+    private QueryApi.Model[] describe(Stream<ModelName> models) {
+        return models.map(sources.models()::describe).toArray(QueryApi.Model[]::new);
     }
 
     private static String limited(String sql) {
@@ -115,7 +119,7 @@ final class QueryOperations {
     }
 
     /** Even a query without sources takes a worker. */
-    private QueryApi.Status run(UserApi.Request request, String sql, Task task) {
+    private QueryApi.Status run(Request request, String sql, Task task) {
         request.require(
                 limited(sql).substring(0, Math.min(sql.length(), AUDITED_LENGTH)),
                 Optional.of("Permission denied: your roles grant nothing.")
@@ -124,7 +128,7 @@ final class QueryOperations {
     }
 
     /** The query is planned first, with the permissions of the new owner. */
-    private QueryApi.Status createView(UserApi.Request request, QueryApi.NewView view) {
+    private QueryApi.Status createView(Request request, QueryApi.NewView view) {
         views.requireWritable(request, view.name());
         Map<String, Source.Mask> masks = Map.copyOf(view.masks());
         return jobs.start(request, new Task.Query(limited(view.sql()), Task.ResultFormat.TABLE, 0), job -> {
@@ -188,7 +192,7 @@ final class QueryOperations {
         return all.values().toArray(QueryApi.Saved[]::new);
     }
 
-    private boolean deleteQuery(UserApi.Request request, String name) {
+    private boolean deleteQuery(Request request, String name) {
         request.require(Catalog.DASHBOARD, Action.ADMIN, name);
         dashboards.readable(request.user()).values().stream()
                 .filter(each -> each.queries().contains(name))
@@ -198,7 +202,7 @@ final class QueryOperations {
         return saved.delete(request, name);
     }
 
-    private boolean saveDashboard(UserApi.Request request, QueryApi.Dashboard dashboard) {
+    private boolean saveDashboard(Request request, QueryApi.Dashboard dashboard) {
         if (dashboard.queries().isEmpty()
                 || dashboard.queries().size() > PANELS_MAX
                 || dashboard.refreshSeconds() < 1
@@ -219,7 +223,7 @@ final class QueryOperations {
                         dashboard.refreshSeconds()));
     }
 
-    private QueryApi.Status createModel(UserApi.Request request, QueryApi.NewModel model) {
+    private QueryApi.Status createModel(Request request, QueryApi.NewModel model) {
         request.require(ModelName.KIND, Action.ADMIN, model.name());
         sources.models().requireCapacity(ModelName.parse(model.name()));
         TrainingOptions options = model.options();
@@ -233,7 +237,7 @@ final class QueryOperations {
         });
     }
 
-    private List<ModelName> versions(UserApi.Request request, Action needed, String name) {
+    private List<ModelName> versions(Request request, Action needed, String name) {
         ModelName model = ModelName.parse(name);
         request.require(ModelName.KIND, needed, model.name());
         List<ModelName> versions = sources.models().versions(model);

@@ -1,16 +1,13 @@
 package meridian.query;
 
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
-import meridian.component.UserApi;
 import meridian.pipeline.Models;
 import meridian.pipeline.WorkerPackage;
-import meridian.server.AdminHandler;
 import meridian.spaces.OpenSpaces;
 
 /** Wires up the queries of one node. Until the first query it has no thread and no process. */
@@ -18,7 +15,6 @@ final class RunningQuery implements RunningComponent {
     private final QueryConfig config;
     private final NodeContext node;
     private final QueryJobs jobs;
-    private final UserApi api;
 
     record Details(long workers) {}
 
@@ -37,8 +33,8 @@ final class RunningQuery implements RunningComponent {
                 models,
                 new Catalog<>(node.state(), "view", Catalog.VIEW, QueryApi.View.class));
         this.jobs = new QueryJobs(config, sources, folder);
-        this.api = new UserApi(node, UserApi.ANY_KIND);
-        new QueryOperations(sources, jobs).register(api);
+
+        new QueryOperations(sources, jobs).register(node.api().forUsersWithGrants());
         node.metrics()
                 .observe(jobs::counts)
                 .gauge("meridian.query.running", "Queries that run on this node", QueryJobs.Counts::running)
@@ -73,11 +69,6 @@ final class RunningQuery implements RunningComponent {
                         ? status
                         : status.with(Problem.warning(
                                 "Query workers fail to start on " + node.links().self(), counts.startError())));
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     @Override

@@ -24,7 +24,8 @@ import meridian.base.Spelling;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
-import meridian.component.UserApi;
+import meridian.component.api.Denials;
+import meridian.component.api.Request;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Connections;
 import meridian.pipeline.ModelName;
@@ -40,7 +41,7 @@ final class SourceAccess implements AutoCloseable {
 
     private final Sources sources;
     private final NodeContext node;
-    private final UserApi.Request request;
+    private final Request request;
     private final Path folder;
     private final BooleanSupplier failed;
     private final Set<Use> uses = ConcurrentHashMap.newKeySet();
@@ -56,7 +57,7 @@ final class SourceAccess implements AutoCloseable {
 
     private record Use(Caller caller, Permission permission) {}
 
-    SourceAccess(Sources sources, UserApi.Request request, Path folder, BooleanSupplier failed) {
+    SourceAccess(Sources sources, Request request, Path folder, BooleanSupplier failed) {
         this.sources = sources;
         this.node = sources.node();
         this.request = request;
@@ -87,7 +88,7 @@ final class SourceAccess implements AutoCloseable {
     private Caller caller(Reference reference) {
         return reference.via().isEmpty()
                 ? request.caller()
-                : UserApi.callerOf(
+                : Request.callerOf(
                         Objects.requireNonNull(views.get(reference.via().getLast()))
                                 .owner());
     }
@@ -97,7 +98,7 @@ final class SourceAccess implements AutoCloseable {
     }
 
     private Optional<String> denial(Use use) {
-        return UserApi.denial(node.access().authorizer(use.caller), List.of(use.permission));
+        return Denials.of(node.access().authorizer(use.caller), List.of(use.permission));
     }
 
     private void require(Reference reference, Permission permission) {
@@ -141,7 +142,7 @@ final class SourceAccess implements AutoCloseable {
 
     private boolean isOwner(Reference reference, String owner) {
         return user(reference).isOpen()
-                || Caller.nameOf(caller(reference)).equals(Caller.nameOf(UserApi.callerOf(owner)));
+                || Caller.nameOf(caller(reference)).equals(Caller.nameOf(Request.callerOf(owner)));
     }
 
     private Connection connection(Reference reference) {

@@ -15,6 +15,7 @@ import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,10 +50,8 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         CompletableFuture<String> response = ready.thenCompose(rpc -> rpc.call(QueryWorkerApi.RUN, run)
                 .thenApply(_ -> "")
                 // If the pipe is closed, the supervisor is about to report why.
-                .exceptionallyCompose(e -> rpc.hasEnded()
-                        ? crash
-                        : CompletableFuture.completedFuture(String.valueOf(
-                                Objects.requireNonNullElse(e.getCause(), e).getMessage()))));
+                .exceptionallyCompose(
+                        e -> rpc.hasEnded() ? crash : CompletableFuture.completedFuture(Tasks.messageOf(e))));
         String error = CompletableFuture.anyOf(response, crash, next.error)
                 .completeOnTimeout(
                         "The query exceeded query.timeout, which is " + Formats.duration(timeout.toMillis()) + ".",

@@ -3,20 +3,22 @@ package meridian.query;
 import static meridian.testkit.Await.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.analysis.Task;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.command.ApiCall;
+import meridian.command.ApiClient;
+import meridian.command.ApiFailure;
 import meridian.files.FilesComponent;
 import meridian.flow.FlowComponent;
 import meridian.kafka.KafkaComponent;
 import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
-import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
 
 /** One node with the bucket "lake", and the workers of the launcher's build. */
@@ -63,21 +65,14 @@ final class Analysis implements AutoCloseable {
         commands.done("files cp " + file + " s3://lake/" + key);
     }
 
-    /** As the console does. */
+    /** Returns the response, or an object with the message of the error. */
     <Q> JsonNode call(ApiCall<Q, ?> call, Q request, String token) {
-        String body = Http.post(
-                        cluster.port(0, "metrics"),
-                        "/api/query/" + call.name(),
-                        Json.tree(request).toString(),
-                        "X-Meridian-Console",
-                        "1",
-                        "Authorization",
-                        "Bearer " + token)
-                .body();
         try {
-            return Json.read(body);
-        } catch (IOException e) {
-            throw new AssertionError(body, e);
+            ApiClient api =
+                    new ApiClient("127.0.0.1:" + cluster.port(0, "client"), Optional.empty(), Optional.of(token));
+            return Json.tree(call.send(api, request, Duration.ofSeconds(30)));
+        } catch (ApiFailure e) {
+            return Json.object().put("error", e.getMessage());
         }
     }
 

@@ -37,7 +37,8 @@ class PermissionsTest {
     @Test
     void a_user_without_permissions_can_do_nothing_and_sees_no_names() {
         commands.enableAccessControl();
-        assertThat(node.call(QueryApi.SOURCES, "", "").has("error")).isTrue();
+        assertThat(node.call(QueryApi.SOURCES, new QueryApi.Prefix(""), "").has("error"))
+                .isTrue();
         Stream.of("query", "query profile", "query view set a", "query saved set a", "model train a --query")
                 .forEach(command -> assertThat(
                                 node.fails(command.replaceFirst("( --query)?$", " --user anna$1"), "select 1"))
@@ -48,7 +49,7 @@ class PermissionsTest {
                         "query dashboard delete board",
                         "query dashboard set a raw",
                         "model show risk",
-                        "model delete risk")
+                        "model delete risk --yes")
                 .forEach(command ->
                         assertThat(commands.fails(command + " --user anna")).contains("Permission denied"));
         Stream.of(

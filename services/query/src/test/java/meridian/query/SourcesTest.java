@@ -165,7 +165,7 @@ class SourcesTest {
                 .containsExactly("20,30,20");
         assertThat(commands.done("model compare line")).contains("line@1", "line@2", "r2 1.000");
         assertThat(commands.done("model show line@1")).contains("2 * x");
-        commands.done("model delete line@2");
+        commands.done("model delete line@2 --yes");
         assertThat(node.done("model train line --type anomaly --query", "from range(30)"))
                 .contains("line@3");
     }

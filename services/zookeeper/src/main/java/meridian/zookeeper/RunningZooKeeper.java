@@ -26,8 +26,6 @@ import meridian.component.Problem;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
-import meridian.component.UserApi;
-import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 import meridian.server.TlsPaths;
@@ -51,7 +49,7 @@ final class RunningZooKeeper implements RunningComponent {
     private final Ensembles ensembles;
     private final ServerFolder folder;
     private final Rpc<Boolean, ServerApi.Report> reports;
-    private final UserApi api;
+
     private final Optional<FirstUse> firstUse;
     private final Runnable unwatch;
     private final CompletableFuture<Job> job = new CompletableFuture<>();
@@ -77,7 +75,7 @@ final class RunningZooKeeper implements RunningComponent {
                 .rpc(
                         Rpc.Spec.of("zookeeper-report", Boolean.class, ServerApi.Report.class),
                         _ -> process.map(ServerProcess::report).orElse(ServerApi.Report.NONE));
-        this.api = new ZkOperations(node, this, ensembles).register();
+        new ZkOperations(node, this, ensembles).register();
         // Later a client is better served by another node.
         this.firstUse = ensembles.current().isEmpty()
                 ? Optional.of(EarlyConnection.holdPort(node, config.port(), this::start))
@@ -302,11 +300,6 @@ final class RunningZooKeeper implements RunningComponent {
     @Override
     public Optional<BackupSource> backupSource() {
         return Optional.of(new EnsembleSource(this, ensembles, folder, self));
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return api.pages();
     }
 
     @Override

@@ -9,18 +9,20 @@ public final class ZkApi {
     /** The resource kind. */
     public static final String KIND = "znode";
 
-    public static final ApiCall<Operation, Znode> EXECUTE = call("execute", Operation.class, Znode.class);
-    public static final ApiCall<Boolean, ServerStatus[]> SERVERS = call("servers", Boolean.class, ServerStatus[].class);
-    public static final ApiCall<Boolean, Session[]> SESSIONS = call("sessions", Boolean.class, Session[].class);
+    public static final ApiCall<Operation, Znode> EXECUTE = new ApiCall<>(
+            "POST zookeeper/execute", "Reads, watches, sets or deletes a znode.", Operation.class, Znode.class);
 
-    /** Takes the node whose data is kept. */
-    public static final ApiCall<String, Boolean> RECOVER = call("recover", String.class, Boolean.class);
+    public static final ApiCall<ApiCall.None, ServerStatus[]> SERVERS =
+            ApiCall.of("GET zookeeper/servers", "Lists the servers of the ensemble.", ServerStatus[].class);
+    public static final ApiCall<ApiCall.None, Session[]> SESSIONS =
+            ApiCall.of("GET zookeeper/sessions", "Lists your sessions; for root, all.", Session[].class);
+
+    public static final ApiCall<String, Boolean> RECOVER = ApiCall.named(
+            "POST zookeeper/servers/{name}/recover",
+            "Starts a new ensemble from this node's data. Writes that it lacks are lost.",
+            Boolean.class);
 
     private ZkApi() {}
-
-    private static <Q, R> ApiCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
-        return new ApiCall<>("zookeeper", name, request, response);
-    }
 
     public enum Verb {
         GET,

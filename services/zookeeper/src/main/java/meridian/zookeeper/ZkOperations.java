@@ -7,13 +7,14 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
-import meridian.component.UserApi;
+import meridian.component.api.Endpoints;
+import meridian.component.api.Request;
 
 /** The handlers of {@link ZkApi}. The server checks the permissions on paths. */
 record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensembles) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    UserApi register() {
+    void register() {
         Rpc<Boolean, ZkApi.Session[]> sessions = node.cluster()
                 .rpc(
                         Rpc.Spec.bulk("zookeeper-sessions", Boolean.class, ZkApi.Session[].class),
@@ -21,7 +22,7 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
                                 .orElseThrow()
                                 .call(ServerApi.SESSIONS, true, TIMEOUT)
                                 .join());
-        UserApi api = new UserApi(node, ZkApi.KIND);
+        Endpoints api = node.api().forUsersOf(ZkApi.KIND);
         api.read(ZkApi.EXECUTE, (request, operation) -> running.awaitServing().execute(request.caller(), operation));
         api.local(ZkApi.SERVERS, (request, _) -> {
             requireAny(request);
@@ -40,10 +41,9 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
             ensembles.recover(survivor);
             return true;
         });
-        return api;
     }
 
-    private static void requireAny(UserApi.Request request) {
+    private static void requireAny(Request request) {
         request.require(
                 "",
                 Optional.of("Permission denied: a role must grant a path with `--on znode`.")

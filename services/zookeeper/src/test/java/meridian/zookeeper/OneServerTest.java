@@ -198,7 +198,7 @@ class OneServerTest {
                 })
                 .isInstanceOf(KeeperException.QuotaExceededException.class);
 
-        commands.done("zk rm /large --recursive --user root");
+        commands.done("zk rm /large --recursive --yes --user root");
 
         create(root, "/large", CreateMode.PERSISTENT);
     }

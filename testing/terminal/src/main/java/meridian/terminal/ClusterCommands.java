@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import meridian.command.ApiFailure;
 import meridian.command.ExitCode;
 import meridian.component.Component;
 import meridian.console.ConsoleComponent;
 import meridian.coordination.CoordinationComponent;
 import meridian.etcd.EtcdComponent;
+import meridian.server.Refusal;
 import meridian.spaces.SpacesComponent;
 import meridian.testcluster.TestCluster;
 import meridian.time.TimeComponent;
@@ -132,6 +134,9 @@ public final class ClusterCommands {
 
     /** Refusals such as "permission denied" are not applied either, but have another status code, and are final. */
     private static boolean isNotApplied(Exception failure) {
+        if (failure instanceof ApiFailure api) {
+            return api.is(Refusal.Code.UNAVAILABLE);
+        }
         return Status.fromThrowable(failure).getCode() == Status.Code.UNAVAILABLE
                 && Optional.ofNullable(Status.trailersFromThrowable(failure))
                         .map(trailers -> trailers.get(OUTCOME))

@@ -5,11 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import meridian.access.Caller;
-import meridian.backup.BackupApi;
 import meridian.backup.BackupComponent;
 import meridian.base.Machine;
-import meridian.component.Operations;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -97,10 +94,7 @@ class BackupTest {
     void a_throttled_backup_shows_its_progress_can_be_canceled_and_continues_after_a_restart() throws Exception {
         try (TestCluster cluster = start("1")) {
             ClusterCommands commands = new ClusterCommands(cluster);
-            Runnable begin = () -> cluster.node(0)
-                    .operations()
-                    .run(new Operations.Client(Caller.NODE, ""), BackupApi.START.operation(), "false")
-                    .join();
+            Runnable begin = () -> commands.done("backup now --no-wait");
             begin.run();
             commands.until("backup status", "Running a backup on n1: \\d+ B, space default");
             assertThat(commands.fails("backup now")).contains("already running");

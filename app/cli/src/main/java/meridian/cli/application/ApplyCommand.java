@@ -1,24 +1,40 @@
 package meridian.cli.application;
 
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Locale;
-import java.util.Set;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.cli.ConfigProblems;
+import meridian.command.ApiCall;
+import meridian.command.ApiFailure;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.component.Formats;
-import meridian.component.application.ApplicationApi;
-import meridian.component.application.ApplyContext;
+import meridian.command.InputFile;
+import meridian.command.RemoteCommand;
+import meridian.command.Text;
+import meridian.command.Waiting;
+import meridian.node.application.ApplicationApi;
+import meridian.server.config.InvalidConfigException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         description = "Creates or updates an application's resources from one file.",
-        footer = {"", "Examples:", "  meridian apply shop.yaml", "  meridian apply shop.yaml --delete-data"})
-public final class ApplyCommand extends ApplicationCommand {
-    @Parameters(paramLabel = "FILE", description = "The application file, or - for standard input.")
-    private Path file = Path.of("");
+        footer = {
+            "",
+            "The cluster continues if this command ends.",
+            "",
+            "Examples:",
+            "  meridian apply -f shop.yaml",
+            "  meridian apply shop.yaml --delete-data"
+        })
+public final class ApplyCommand extends RemoteCommand {
+    /** A plan may wait for another run, and start components. */
+    static final Duration PLAN_TIMEOUT = Duration.ofMinutes(10);
+
+    @Mixin
+    private final InputFile file = new InputFile();
 
     @Option(names = "--delete-data", description = "Also delete resources with data that the file no longer has.")
     private boolean deleteData;
@@ -29,47 +45,55 @@ public final class ApplyCommand extends ApplicationCommand {
     @Option(names = "--dev", description = "Ignore the file's placement, for the node of `meridian dev`.")
     private boolean singleNode;
 
-    @Override
-    protected void run(ClusterConnection cluster) {
-        ApplyPlan plan = plan(cluster, file, singleNode);
-        List<String> differing = plan.changes().stream()
-                .filter(change -> plan.adopts(change) && change.isNeeded())
-                .map(ResourceChange::label)
-                .toList();
-        if (!differing.isEmpty() && !overwrite) {
-            throw new Failure(
-                    "The cluster already has " + Formats.list(differing)
-                            + " with other settings. See them with diff, then correct the file or add --overwrite. Nothing was changed.");
+    @Mixin
+    private final Waiting waiting = new Waiting();
+
+    private int printed;
+
+    /** Sends a request about a file, and reports the file's problems with its name. */
+    static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request, Path file) {
+        try {
+            return call.send(cluster.waiting(PLAN_TIMEOUT), request);
+        } catch (ApiFailure e) {
+            if (e.error().problems().isEmpty()) {
+                throw e;
+            }
+            String problems = ConfigProblems.describe(
+                    file, new InvalidConfigException(e.error().problems()));
+            throw new Failure(Text.printableLines(problems) + "\nNothing was changed.", e);
         }
-        // Claimed before they are created and released after they are deleted, so that an interruption leaves no
-        // orphan.
-        ApplicationApi.CLAIM.send(cluster, plan.application());
-        for (ResourceChange<?> change : plan.changes()) {
-            if (change.deletesData() && !deleteData) {
-                screen.print("Kept " + change.label() + ", which the file no longer has: --delete-data deletes it.");
-                continue;
-            }
-            if (plan.adopts(change)) {
-                screen.print("Adopted " + change.label() + ".");
-            }
-            if (change.isNeeded()) {
-                execute(change, plan.context());
-            }
-            if (change.wanted().isEmpty()) {
-                ApplicationApi.RELEASE.send(cluster, plan.application().with(Set.of(change.id())));
-            }
-        }
-        screen.print("Application \"" + plan.application().name() + "\" is up to date.");
     }
 
-    private void execute(ResourceChange<?> change, ApplyContext target) {
-        try {
-            change.execute(target);
-        } catch (RuntimeException e) {
-            screen.remark("Failed to " + change.verb().toLowerCase(Locale.ROOT) + " " + change.label()
-                    + ". Run apply again to continue.");
-            throw e;
+    @Override
+    protected void run(ClusterConnection cluster) {
+        ApplicationApi.Apply request = new ApplicationApi.Apply(read(file.path()), deleteData, overwrite, singleNode);
+        ApplicationApi.Started started = send(cluster, ApplicationApi.APPLY, request, file.path());
+        if (waiting.isSkipped()) {
+            screen.print(
+                    "Applying \"" + started.name() + "\". See its progress with: meridian app runs " + started.name());
+            return;
         }
-        screen.print(change.verb() + "d " + change.label() + ".");
+        ApplicationApi.Run end = waiting.follow(
+                () -> poll(cluster, started),
+                run -> Optional.of(run.activity()).filter(_ -> run.state() == ApplicationApi.State.RUNNING),
+                PLAN_TIMEOUT,
+                screen);
+        if (end.state() == ApplicationApi.State.FAILED) {
+            throw new Failure(Text.printableLines(end.activity()));
+        }
+        screen.print("Application \"" + started.name() + "\" is up to date.");
+    }
+
+    /** Prints the steps that have succeeded since the last poll. */
+    private ApplicationApi.Run poll(ClusterConnection cluster, ApplicationApi.Started started) {
+        ApplicationApi.Run run = Stream.of(ApplicationApi.RUNS.send(cluster, started.name()))
+                .filter(each -> each.id().equals(started.run()))
+                .findFirst()
+                .orElseThrow(() -> new Failure("Later runs have replaced this one: compare the file with diff."));
+        started.steps().subList(printed, run.done()).stream()
+                .map(Text::printable)
+                .forEach(screen::print);
+        printed = run.done();
+        return run;
     }
 }

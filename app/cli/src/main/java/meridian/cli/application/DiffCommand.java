@@ -1,31 +1,41 @@
 package meridian.cli.application;
 
-import java.nio.file.Path;
+import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
+import meridian.command.InputFile;
+import meridian.command.Output;
+import meridian.command.RemoteCommand;
 import meridian.command.Text;
+import meridian.node.application.ApplicationApi;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Mixin;
 
 @Command(
         description = "Shows what `apply` would change.",
-        footer = {"", "It prints nothing if the cluster matches the file.", "", "Examples:", "  meridian diff shop.yaml"
+        footer = {
+            "",
+            "It prints nothing if the cluster matches the file.",
+            "",
+            "Examples:",
+            "  meridian diff -f shop.yaml"
         })
-public final class DiffCommand extends ApplicationCommand {
-    @Parameters(paramLabel = "FILE", description = "The application file, or - for standard input.")
-    private Path file = Path.of("");
+public final class DiffCommand extends RemoteCommand {
+    @Mixin
+    private final InputFile file = new InputFile();
+
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     protected void run(ClusterConnection cluster) {
-        ApplyPlan plan = plan(cluster, file, false);
-        for (ResourceChange<?> change : plan.changes()) {
-            if (plan.adopts(change)) {
-                screen.print("Adopt " + change.label());
-            }
-            if (change.isNeeded()) {
-                screen.print(change.verb() + " " + change.label()
-                        + (change.deletesData() ? " (only with --delete-data)" : ""));
-                change.difference().stream().map(Text::printable).forEach(screen::print);
-            }
-        }
+        ApplicationApi.Difference[] all = ApplyCommand.send(
+                cluster, ApplicationApi.DIFF, new ApplicationApi.File(read(file.path())), file.path());
+        output.print(() -> all, () -> Stream.of(all).forEach(this::print));
+    }
+
+    private void print(ApplicationApi.Difference difference) {
+        screen.print(Text.printable(difference.verb().word() + " " + difference.label()
+                + (difference.deletesData() ? " (only with --delete-data)" : "")));
+        difference.values().forEach(line -> screen.print("  " + Text.printable(line)));
     }
 }

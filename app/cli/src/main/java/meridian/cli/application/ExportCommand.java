@@ -1,25 +1,11 @@
 package meridian.cli.application;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import meridian.cluster.Survival;
-import meridian.cluster.VoterPlacement;
+import meridian.cli.local.Installation;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
-import meridian.command.Failure;
-import meridian.component.application.ApplicationApi;
-import meridian.component.application.ApplicationApi.Application;
-import meridian.component.application.ApplicationApi.Inventory;
-import meridian.component.application.ApplyContext;
-import meridian.component.application.Declaration;
-import meridian.component.application.FileSection;
-import meridian.component.application.ResourceType;
-import meridian.server.config.YamlTree;
+import meridian.command.RemoteCommand;
+import meridian.node.application.ApplicationApi;
+import meridian.node.application.ApplicationFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,7 +19,7 @@ import picocli.CommandLine.Parameters;
             "  meridian export shop --all",
             "  meridian export --schema"
         })
-public final class ExportCommand extends ApplicationCommand {
+public final class ExportCommand extends RemoteCommand {
     @Parameters(paramLabel = "NAME", arity = "0..1", description = "The application.")
     private String name = "";
 
@@ -46,7 +32,7 @@ public final class ExportCommand extends ApplicationCommand {
     @Override
     public Integer call() {
         if (schema) {
-            screen.json(ApplicationFile.schema(typesAndRole()));
+            screen.json(ApplicationFile.schema(Installation.of(context).components()));
             return ExitCode.OK;
         }
         return super.call();
@@ -54,57 +40,9 @@ public final class ExportCommand extends ApplicationCommand {
 
     @Override
     protected void run(ClusterConnection cluster) {
-        Inventory inventory = ApplicationApi.LIST.send(cluster, true);
-        Application application = inventory.find(name).orElseGet(() -> newApplication(inventory));
-        ApplyContext source = new ApplyContext(context, remote, cluster, Set.of(), RoleResource.accountOf(name));
-        Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
-        file.put(Declaration.HOME, application.home());
-        file.put(Declaration.SURVIVE, application.survive());
-        List<String> impliedGrants = new ArrayList<>();
-        for (ResourceType<?> type : typesOf(components)) {
-            Map<String, Object> resources = new TreeMap<>();
-            for (String resource : names(type, inventory, source)) {
-                Map<String, Object> keys = ResourceChange.keysOf(type.get(source, resource));
-                keys.remove(Declaration.HOME, application.home());
-                keys.remove(Declaration.SURVIVE, application.survive());
-                resources.put(resource, keys);
-                impliedGrants.addAll(type.grants(resource));
-            }
-            if (!resources.isEmpty()) {
-                file.put(
-                        type.section().key(),
-                        ApplicationFile.isSingle(type.section()) ? resources.get(name) : resources);
-            }
-        }
-        new RoleResource(components, impliedGrants)
-                .explicitGrants(source, name)
-                .ifPresent(role -> file.put(RoleResource.SECTION.key(), ResourceChange.keysOf(role)));
-        screen.print(YamlTree.write(file).stripTrailing());
-    }
-
-    private Application newApplication(Inventory inventory) {
-        if (!all || name.isEmpty()) {
-            throw new Failure("There is no application \"" + name + "\". Applications: "
-                    + inventory.applications().stream().map(Application::name).toList());
-        }
-        String home = inventory.sites().getFirst().region();
-        Survival best = Stream.of(Survival.REGION, Survival.ZONE)
-                .filter(each ->
-                        new VoterPlacement(home, each).lack(inventory.sites()).isEmpty())
-                .findFirst()
-                .orElse(Survival.NONE);
-        return new Application(name, home, best.word(), Set.of());
-    }
-
-    private List<String> names(ResourceType<?> type, Inventory inventory, ApplyContext source) {
-        FileSection section = type.section();
-        Set<String> owned = inventory.resourcesOf(name);
-        if (!all && owned.stream().noneMatch(id -> id.startsWith(section.id("")))) {
-            return List.of();
-        }
-        return type.names(source).stream()
-                .filter(each ->
-                        all ? inventory.otherOwner(name, section.id(each)).isEmpty() : owned.contains(section.id(each)))
-                .toList();
+        screen.print(ApplicationApi.EXPORT
+                .send(cluster.waiting(ApplyCommand.PLAN_TIMEOUT), new ApplicationApi.Export(name, all))
+                .text()
+                .stripTrailing());
     }
 }

@@ -23,10 +23,9 @@ record DevApplication(Path file, Installation installation, Screen screen, Disk 
     void configure(ObjectNode configuration) {
         Set<String> sections = sections();
         for (Component<?> component : installation.components()) {
-            component
-                    .resourceType()
-                    .filter(type -> sections.contains(type.section().key()))
-                    .ifPresent(type -> type.configureDev(configuration.withObjectProperty(component.name())));
+            component.resources().stream()
+                    .filter(kind -> sections.contains(kind.section()))
+                    .forEach(kind -> kind.configureDev(configuration.withObjectProperty(component.name())));
         }
     }
 

@@ -103,7 +103,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
     private @Nullable String advertisedHost;
 
     @Option(
-            names = "--output",
+            names = {"-o", "--output"},
             paramLabel = "FORMAT",
             description = "When ready, print the variables on standard output: shell, dotenv or json.")
     private @Nullable EnvFormat output;

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
-import meridian.cli.application.RoleResource;
 import meridian.cli.local.Installation;
 import meridian.command.ClusterCommand;
 import meridian.command.DurationConverter;
@@ -16,7 +15,7 @@ import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
-import meridian.component.application.ApplicationApi;
+import meridian.node.application.ApplicationApi;
 import meridian.protocol.CreateTokenRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -34,7 +33,10 @@ import picocli.CommandLine.Option;
             "  meridian env --user anna --output dotenv > .env"
         })
 public final class EnvCommand extends ClusterCommand implements Runnable {
-    @Option(names = "--output", paramLabel = "FORMAT", description = "shell, dotenv or json (default: shell).")
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FORMAT",
+            description = "shell, dotenv or json (default: shell).")
     private EnvFormat output = EnvFormat.shell;
 
     @Option(
@@ -98,19 +100,12 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
     }
 
     private Optional<ClientProtocol.Login> loginOf(String name) {
-        ApplicationApi.Inventory inventory = remote.with(cluster -> {
-            ApplicationApi.Inventory all = ApplicationApi.LIST.send(cluster, true);
-            RoleResource.requireNoOtherPermissions(cluster, name);
-            return all;
-        });
-        if (inventory.find(name).isEmpty()) {
-            throw new Failure("There is no application \"" + name + "\".");
-        }
-        if (!inventory.accessControl()) {
+        ApplicationApi.Account account = remote.with(cluster -> ApplicationApi.ACCOUNT.send(cluster, name));
+        if (!account.accessControl()) {
             screen.remark("Access control is off, so the application needs no token, and may do everything.");
             return Optional.empty();
         }
-        String user = RoleResource.accountOf(name);
+        String user = account.user();
         return Optional.of(new ClientProtocol.Login(user, createToken(user)));
     }
 

@@ -1,6 +1,5 @@
 package meridian.cli.local;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -12,8 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Screen;
-import meridian.node.MemberDrain;
-import meridian.server.Json;
+import meridian.node.ClusterApi;
 
 /** Adds and removes members, for {@code meridian member} and {@code meridian up --nodes}. */
 public record MemberChanges(ClusterConnection cluster, Screen screen) {
@@ -58,12 +56,7 @@ public record MemberChanges(ClusterConnection cluster, Screen screen) {
     private void drain(String node) {
         List<String> shown = List.of();
         while (true) {
-            List<String> pending = cluster.run(
-                            MemberDrain.OPERATION, Json.object().put("node", node))
-                    .path("pending")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .toList();
+            List<String> pending = List.of(ClusterApi.DRAIN.send(cluster, node));
             if (pending.isEmpty()) {
                 return;
             }

@@ -18,12 +18,12 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import meridian.base.Machine;
 import meridian.command.BaseCommand;
-import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Remote;
 import meridian.component.ComponentStatus;
+import meridian.component.NodeReport;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,8 +58,8 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
             description = "Wait up to this long until the cluster is healthy and fully replicated.")
     private int waitSeconds;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     /** @param cluster a part of {@code remote} */
     public StatusCommand(Remote remote, ClusterOptions cluster) {
@@ -70,19 +70,16 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     @Override
     public Integer call() {
         List<Seen> seen = await();
-        switch (output) {
-            case json -> screen.json(json(seen));
-            case text -> {
-                screen.table(rows(seen));
-                showLiveness(seen);
-                List<List<String>> components = components(seen);
-                if (components.size() > 1) {
-                    screen.print("");
-                    screen.table(components);
-                }
-                seen.forEach(this::warn);
+        output.print(() -> json(seen), () -> {
+            screen.table(rows(seen));
+            showLiveness(seen);
+            List<List<String>> components = components(seen);
+            if (components.size() > 1) {
+                screen.print("");
+                screen.table(components);
             }
-        }
+            seen.forEach(this::warn);
+        });
         return seen.stream().allMatch(waitSeconds > 0 ? Seen::isInSync : Seen::isWell) ? ExitCode.OK : ExitCode.FAILED;
     }
 
@@ -125,7 +122,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     }
 
     private List<Seen> members() {
-        return remote.with(ClusterConnection::inspect)
+        return remote.with(connection -> NodeReport.OF_CLUSTER.send(connection))
                 .path("nodes")
                 .valueStream()
                 .map(Seen::new)

@@ -12,21 +12,6 @@ public final class InvalidConfigException extends IllegalArgumentException {
         this.problems = List.copyOf(problems);
     }
 
-    /** Work that may find problems in a file. */
-    public interface Check {
-        void run() throws InterruptedException;
-    }
-
-    /** Returns the problems as data, so that they can be sent to another process. */
-    public static Problem[] collect(Check check) throws InterruptedException {
-        try {
-            check.run();
-            return new Problem[0];
-        } catch (InvalidConfigException e) {
-            return e.problems.toArray(Problem[]::new);
-        }
-    }
-
     public static void throwIfAny(Collection<Problem> problems) {
         if (!problems.isEmpty()) {
             throw new InvalidConfigException(List.copyOf(problems));
@@ -45,7 +30,7 @@ public final class InvalidConfigException extends IllegalArgumentException {
     /**
      * One error in a file.
      *
-     * @param line from 1
+     * @param line from 1; 0 if the input was not a file
      * @param path of the key at fault, such as {@code process.command}; empty for the whole file
      */
     public record Problem(int line, String path, String text) {
@@ -56,7 +41,7 @@ public final class InvalidConfigException extends IllegalArgumentException {
 
         @Override
         public String toString() {
-            return "line " + line + ": " + text;
+            return line == 0 ? text : "line " + line + ": " + text;
         }
     }
 }

@@ -1,11 +1,13 @@
 package meridian.server.config;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import meridian.server.Json;
 import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
@@ -103,11 +105,37 @@ public final class YamlTree {
         }
     }
 
-    /** With one key per line. */
-    public static String write(Map<String, ?> content) {
+    /** Converts a JSON object to the form of {@link #content}. */
+    public static Map<String, Object> contentOf(JsonNode object) {
+        Map<String, Object> group = new LinkedHashMap<>();
+        object.properties().forEach(each -> group.put(each.getKey(), valueOf(each.getValue())));
+        return group;
+    }
+
+    private static @Nullable Object valueOf(JsonNode json) {
+        if (json.isContainerNode()) {
+            return json.isObject()
+                    ? contentOf(json)
+                    : json.valueStream().map(YamlTree::valueOf).toList();
+        }
+        return json.isNull() ? null : json.asText();
+    }
+
+    /** Writes JSON as YAML. Unlike {@link #write}, it quotes a string that would be read as a number or a boolean. */
+    public static String writeTyped(JsonNode json) {
+        return new Yaml(blockStyle()).dump(Json.MAPPER.convertValue(json, Object.class));
+    }
+
+    private static DumperOptions blockStyle() {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);
+        return options;
+    }
+
+    /** Writes the form of {@link #content}, with one key per line. */
+    public static String write(Map<String, ?> content) {
+        DumperOptions options = blockStyle();
         Resolver onlyNull = new Resolver() {
             @Override
             protected void addImplicitResolvers() {

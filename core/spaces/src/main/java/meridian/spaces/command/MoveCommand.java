@@ -1,15 +1,17 @@
 package meridian.spaces.command;
 
-import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.command.ClusterConnection;
-import meridian.protocol.SetHomeRequest;
+import meridian.command.Waiting;
 import meridian.protocol.SpaceStatus;
 import meridian.spaces.SpaceHealthText;
+import meridian.spaces.SpaceKind;
 import meridian.spaces.Spaces;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,8 +24,8 @@ import picocli.CommandLine.Parameters;
             "  meridian space move bank --shard-of us/ --home us"
         })
 final class MoveCommand extends SpaceCommand {
-    @Option(names = "--detach", description = "Do not wait until it has moved.")
-    private boolean detach;
+    @Mixin
+    private final Waiting waiting = new Waiting();
 
     @Parameters(paramLabel = "NAME", description = "The space's name.")
     private String name = "";
@@ -44,19 +46,13 @@ final class MoveCommand extends SpaceCommand {
 
     @Override
     protected void run(ClusterConnection cluster) {
-        awaitRegions(cluster);
-        cluster.spaces()
-                .setHome(SetHomeRequest.newBuilder()
-                        .setName(name)
-                        .setHome(home)
-                        .setKey(ByteString.copyFromUtf8(key))
-                        .build());
-        if (detach || home.isEmpty()) {
+        SpaceKind.MOVE.send(cluster.waiting(STEP_TIMEOUT), new SpaceKind.Move(name, home, key));
+        if (waiting.isSkipped() || home.isEmpty()) {
             screen.remark((key.isEmpty() ? "Space " : "A shard of ") + name + describe(home));
         } else if (key.isEmpty()) {
-            show(List.of(follow(cluster, name, this::pendingInAll)));
+            SpaceTables.list(Stream.of(follow(cluster, name, waiting, this::pendingInAll)), screen);
         } else {
-            showShards(follow(cluster, name, space -> pending(shardOfKey(space))));
+            SpaceTables.shards(follow(cluster, name, waiting, space -> pending(shardOfKey(space))), screen);
         }
     }
 
@@ -82,6 +78,8 @@ final class MoveCommand extends SpaceCommand {
             return Optional.of("is waiting for its placement");
         }
         return SpaceHealthText.move(group)
-                .or(() -> isLedFromHome(group) ? Optional.empty() : Optional.of("is transferring its leadership"));
+                .or(() -> SpaceHealthText.isLedFromHome(group)
+                        ? Optional.empty()
+                        : Optional.of("is transferring its leadership"));
     }
 }

@@ -1,14 +1,12 @@
 package meridian.spaces.command;
 
-import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import java.util.Optional;
 import meridian.command.ClusterConnection;
+import meridian.command.Waiting;
 import meridian.protocol.ShardStatus;
-import meridian.protocol.SpaceStatus;
-import meridian.protocol.SplitShardRequest;
-import meridian.spaces.Spaces;
+import meridian.spaces.SpaceKind;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,35 +23,20 @@ final class SplitCommand extends SpaceCommand {
             description = "The first key of the upper half (default: the median of the largest shard).")
     private String key = "";
 
-    /** How many there were when the split was accepted; 0 before. */
-    private int shards;
+    @Mixin
+    private final Waiting waiting = new Waiting();
 
     @Override
     protected void run(ClusterConnection cluster) {
-        showShards(follow(cluster, name, space -> {
-            if (shards == 0 && !request(cluster, space)) {
-                return Optional.of(Spaces.UNSETTLED);
-            }
-            boolean done = space.getShardsCount() > shards
-                    && space.getShardsList().stream().noneMatch(ShardStatus::getSplitting);
-            return done ? Optional.empty() : Optional.of("is splitting a shard");
-        }));
-    }
-
-    private boolean request(ClusterConnection cluster, SpaceStatus space) {
-        try {
-            cluster.spaces()
-                    .splitShard(SplitShardRequest.newBuilder()
-                            .setName(name)
-                            .setKey(ByteString.copyFromUtf8(key))
-                            .build());
-            shards = space.getShardsCount();
-            return true;
-        } catch (StatusRuntimeException e) {
-            if (String.valueOf(e.getStatus().getDescription()).endsWith(Spaces.UNSETTLED)) {
-                return false;
-            }
-            throw e;
-        }
+        int before = SpaceKind.SPLIT.send(cluster.waiting(STEP_TIMEOUT), new SpaceKind.Split(name, key));
+        SpaceTables.shards(
+                follow(
+                        cluster,
+                        name,
+                        waiting,
+                        space -> Optional.of("is splitting a shard")
+                                .filter(_ -> space.getShardsCount() <= before
+                                        || space.getShardsList().stream().anyMatch(ShardStatus::getSplitting))),
+                screen);
     }
 }

@@ -7,7 +7,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +28,7 @@ import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
 import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** Runs the instances that are assigned to this node, and keeps the ready ones in the registry. */
 public final class Agent implements AutoCloseable {
@@ -170,8 +170,7 @@ public final class Agent implements AutoCloseable {
             published = ready;
             publishError = "";
         } catch (ExecutionException e) {
-            publishError = "failed to register it: "
-                    + Objects.requireNonNullElse(e.getCause(), e).getMessage();
+            publishError = "failed to register it: " + Tasks.messageOf(e);
             throw e;
         }
     }

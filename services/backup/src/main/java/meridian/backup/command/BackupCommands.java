@@ -7,16 +7,19 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import meridian.backup.BackupApi;
 import meridian.backup.Task;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.RemoteCommand;
+import meridian.command.Screen;
+import meridian.command.Waiting;
 import meridian.component.Formats;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,14 +27,17 @@ import picocli.CommandLine.Parameters;
 public abstract class BackupCommands extends RemoteCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    @Mixin
+    final Waiting waiting = new Waiting();
+
     public static CommandEntry group() {
         return CommandEntry.group(
                 "backup",
                 "Creates, inspects and restores backups.",
                 () -> List.of(
                         CommandEntry.of("now", () -> new Now()),
-                        CommandEntry.of("status", () -> new ShowStatus()),
-                        CommandEntry.of("cancel", () -> new Cancel()),
+                        ApiCommand.read("status", BackupApi.STATUS, "backup status", BackupCommands::print),
+                        ApiCommand.change("cancel", BackupApi.CANCEL, "backup cancel", _ -> "Canceled the task."),
                         CommandEntry.of("list", () -> new LocationCommand.ListBackups()),
                         CommandEntry.of("show", () -> new LocationCommand.Show()),
                         CommandEntry.of("verify", () -> new LocationCommand.Verify()),
@@ -41,9 +47,9 @@ public abstract class BackupCommands extends RemoteCommand {
 
     /** Shows the task's progress, and throws if it fails. */
     final BackupApi.Status await(ClusterConnection cluster, String id) {
-        try (ProgressBar bar = screen.progressBar(OutputFormat.text)) {
+        try (ProgressBar bar = screen.progressBar()) {
             while (!Thread.currentThread().isInterrupted()) {
-                BackupApi.Status status = BackupApi.STATUS.send(cluster, true);
+                BackupApi.Status status = BackupApi.STATUS.send(cluster);
                 Task task = Optional.ofNullable(status.task())
                         .filter(found -> found.id().equals(id))
                         .orElseThrow(() -> new Failure("Another task has begun: see meridian backup status."));
@@ -90,53 +96,34 @@ public abstract class BackupCommands extends RemoteCommand {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            BackupApi.Summary created = Objects.requireNonNull(
-                    await(cluster, BackupApi.START.send(cluster, full)).lastGood());
+            String task = BackupApi.START.send(cluster, new BackupApi.Start(full));
+            if (waiting.isSkipped()) {
+                return;
+            }
+            BackupApi.Summary created =
+                    Objects.requireNonNull(await(cluster, task).lastGood());
             screen.remark("Backed up " + describe(created) + ".");
             screen.print(created.name());
         }
     }
 
-    @Command(
-            description = "Shows the last good backup, and the progress or error of a backup or restore.",
-            footer = {"", "Examples:", "  meridian backup status"})
-    static final class ShowStatus extends BackupCommands {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            BackupApi.Status status = BackupApi.STATUS.send(cluster, true);
-            BackupApi.Summary last = status.lastGood();
+    /** Prints the last good backup, and the last task. */
+    private static void print(BackupApi.Status status, Screen screen) {
+        BackupApi.Summary last = status.lastGood();
+        screen.print(
+                last == null
+                        ? "This cluster has no good backup."
+                        : "Last good backup: " + last.name() + " (" + describe(last) + ")");
+        Optional.ofNullable(status.task()).ifPresent(task -> {
+            String what = (task.kind().isBackup() ? "backup" : "restore") + " on " + task.node();
             screen.print(
-                    last == null
-                            ? "This cluster has no good backup."
-                            : "Last good backup: " + last.name() + " (" + describe(last) + ")");
-            Optional.ofNullable(status.task()).ifPresent(task -> {
-                String what = (task.kind().isBackup() ? "backup" : "restore") + " on " + task.node();
-                screen.print(
-                        task.running()
-                                ? "Running a " + what + ": " + describe(status.progress())
-                                : "The last task, a " + what + (task.error().isEmpty() ? ", succeeded." : ", failed."));
-                if (!task.error().isEmpty()) {
-                    screen.print("Error: " + task.error());
-                }
-            });
-        }
-    }
-
-    @Command(
-            description = "Stops the running backup or restore.",
-            footer = {
-                "",
-                "What a restore has written stays. A restored cluster then serves without the rest.",
-                "",
-                "Examples:",
-                "  meridian backup cancel"
-            })
-    static final class Cancel extends BackupCommands {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            BackupApi.CANCEL.send(cluster, true);
-            screen.remark("Canceled the task.");
-        }
+                    task.running()
+                            ? "Running a " + what + ": " + describe(status.progress())
+                            : "The last task, a " + what + (task.error().isEmpty() ? ", succeeded." : ", failed."));
+            if (!task.error().isEmpty()) {
+                screen.print("Error: " + task.error());
+            }
+        });
     }
 
     @Command(
@@ -164,8 +151,11 @@ public abstract class BackupCommands extends RemoteCommand {
         @Override
         protected void run(ClusterConnection cluster) {
             String name = Objects.requireNonNullElse(as, item);
-            await(cluster, BackupApi.RESTORE.send(cluster, new BackupApi.RestoreItem(backup, kind, item, name)));
-            screen.print("Restored " + kind + " \"" + name + "\".");
+            String task = BackupApi.RESTORE.send(cluster, new BackupApi.RestoreItem(backup, kind, item, name));
+            if (!waiting.isSkipped()) {
+                await(cluster, task);
+                screen.print("Restored " + kind + " \"" + name + "\".");
+            }
         }
     }
 }

@@ -16,7 +16,7 @@ import meridian.base.Encryption;
 import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.ProgressBar;
 import meridian.component.Formats;
 import meridian.s3.SigV4;
@@ -93,7 +93,7 @@ abstract class LocationCommand extends BaseCommand implements Callable<Integer> 
     final void verify(Repository repository, List<Manifest.Item> items) {
         long total = items.stream().mapToLong(Manifest.Item::bytes).sum();
         AtomicLong done = new AtomicLong();
-        try (ProgressBar bar = screen.progressBar(OutputFormat.text)) {
+        try (ProgressBar bar = screen.progressBar()) {
             items.forEach(item -> repository.verify(item, bytes -> {
                 // Once for each MiB.
                 if (done.get() >> 20 != done.addAndGet(bytes) >> 20) {
@@ -115,15 +115,18 @@ abstract class LocationCommand extends BaseCommand implements Callable<Integer> 
             description = "Lists the complete backups, oldest first.",
             footer = {"", "Examples:", "  meridian backup list /var/backups/meridian"})
     static final class ListBackups extends LocationCommand {
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         void run(Repository locked) {
-            for (Backup each : locked.all()) {
-                if (each.isComplete()) {
-                    screen.print(each.name());
-                } else {
-                    screen.remark(each.name() + " is partial.");
-                }
-            }
+            List<Backup> all = locked.all();
+            all.stream()
+                    .filter(each -> !each.isComplete())
+                    .forEach(each -> screen.remark(each.name() + " is partial."));
+            List<String> complete =
+                    all.stream().filter(Backup::isComplete).map(Backup::name).toList();
+            output.print(() -> complete, () -> complete.forEach(screen::print));
         }
     }
 
@@ -134,16 +137,16 @@ abstract class LocationCommand extends BaseCommand implements Callable<Integer> 
         @Mixin
         private Selection selection = new Selection();
 
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         void run(Repository locked) {
             Repository repository = locked.unlock(selection.keys(), disk);
             Backup backup = repository.find(selection.name);
             Manifest manifest = repository.manifest(backup);
-            if (output == OutputFormat.json) {
-                screen.json(Json.MAPPER
+            if (!output.isTable()) {
+                output.print(Json.MAPPER
                         .<ObjectNode>valueToTree(manifest)
                         .put("name", backup.name())
                         .without("packs"));

@@ -18,7 +18,6 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.Text;
 import meridian.component.Formats;
@@ -68,7 +67,7 @@ final class ImportCommand extends CacheCommand {
                 .orElseThrow(() -> new Failure(
                         "Expected a URL such as redis://HOST:6379/0, with special characters percent-encoded."));
         try (RespClient source = connect(url);
-                ProgressBar progress = screen.progressBar(OutputFormat.text)) {
+                ProgressBar progress = screen.progressBar()) {
             logIn(source, url);
             long evicted = evictions(cache);
             Map<String, Long> databases = new TreeMap<>();

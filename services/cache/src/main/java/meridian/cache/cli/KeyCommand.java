@@ -2,9 +2,12 @@ package meridian.cache.cli;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import meridian.command.Failure;
+import meridian.command.Output;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,13 +20,16 @@ abstract class KeyCommand extends CacheCommand {
         @Parameters(paramLabel = "KEY", description = "The key.")
         private String key = "";
 
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         void run(RespClient cache) {
             Object value = CacheOptions.request(cache, "get", key);
             if (value.equals(RespClient.NOTHING)) {
                 throw new Failure("There is no " + key + ".");
             }
-            screen.print(CacheOptions.text(value));
+            output.print(() -> Map.of("value", CacheOptions.text(value)), () -> screen.print(CacheOptions.text(value)));
         }
     }
 
@@ -53,7 +59,7 @@ abstract class KeyCommand extends CacheCommand {
 
     @Command(
             description = "Deletes keys of any type.",
-            footer = {"", "Examples:", "  meridian cache del greeting cart:17"})
+            footer = {"", "Examples:", "  meridian cache delete greeting cart:17"})
     static final class Delete extends KeyCommand {
         @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys.")
         private List<String> keys = List.of();

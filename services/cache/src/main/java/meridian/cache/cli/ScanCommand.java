@@ -1,14 +1,16 @@
 package meridian.cache.cli;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,8 +24,8 @@ abstract class ScanCommand extends CacheCommand {
             description = "A key pattern, with * as wildcard (default: all).")
     private String pattern = "*";
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    OutputFormat output = OutputFormat.text;
+    @Mixin
+    final Output output = new Output(screen);
 
     /** @param use gets keys as they are in replies */
     final void walk(RespClient cache, Consumer<List<String>> use) {
@@ -42,19 +44,11 @@ abstract class ScanCommand extends CacheCommand {
     static final class Scan extends ScanCommand {
         @Override
         void run(RespClient cache) {
-            ObjectNode root = Json.object();
-            root.putArray("keys");
-            walk(
-                    cache,
-                    keys -> keys.forEach(key -> {
-                        switch (output) {
-                            case json -> root.withArray("keys").add(CacheOptions.text("$" + key));
-                            case text -> screen.print(CacheOptions.text("$" + key));
-                        }
-                    }));
-            if (output == OutputFormat.json) {
-                screen.json(root);
-            }
+            List<String> all = new ArrayList<>();
+            // For people they are printed as they arrive.
+            Consumer<String> found = output.isTable() ? screen::print : all::add;
+            walk(cache, keys -> keys.forEach(key -> found.accept(CacheOptions.text("$" + key))));
+            output.print(() -> Map.of("keys", all), () -> {});
         }
     }
 
@@ -100,24 +94,17 @@ abstract class ScanCommand extends CacheCommand {
         }
 
         private void show(List<Found> found) {
-            switch (output) {
-                case json -> {
-                    ObjectNode root = Json.object();
-                    root.putArray("keys");
-                    found.forEach(each -> root.withArray("keys")
-                            .addObject()
-                            .put("key", CacheOptions.text("$" + each.key()))
-                            .put(title, each.metric()));
-                    screen.json(root);
-                }
-                case text -> {
-                    List<List<String>> rows =
-                            new ArrayList<>(List.of(List.of("KEY", title.toUpperCase(java.util.Locale.ROOT))));
-                    found.forEach(each ->
-                            rows.add(List.of(CacheOptions.text("$" + each.key()), Long.toString(each.metric()))));
-                    screen.table(rows);
-                }
-            }
+            output.print(
+                    () -> Map.of(
+                            "keys",
+                            found.stream()
+                                    .map(each -> Json.object()
+                                            .put("key", CacheOptions.text("$" + each.key()))
+                                            .put(title, each.metric()))
+                                    .toList()),
+                    () -> screen.table(
+                            "KEY " + title.toUpperCase(Locale.ROOT).replace(' ', '-'),
+                            found.stream().map(each -> List.of(CacheOptions.text("$" + each.key()), each.metric()))));
         }
     }
 

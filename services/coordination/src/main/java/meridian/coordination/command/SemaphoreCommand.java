@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import meridian.command.ClusterCommand;
 import meridian.command.ExitCode;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.protocol.AcquireRequest;
 import meridian.protocol.GetPermitsRequest;
 import meridian.protocol.GetPermitsResponse;
@@ -66,8 +66,8 @@ public final class SemaphoreCommand extends ClusterCommand implements Callable<I
             defaultValue = "1")
     private int take;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Mixin
     private TimeToLive timeToLive = new TimeToLive();
@@ -119,17 +119,14 @@ public final class SemaphoreCommand extends ClusterCommand implements Callable<I
                 .setName(ByteString.copyFromUtf8(name))
                 .build();
         GetPermitsResponse found = remote.with(session -> session.coordination().getPermits(request));
-        switch (output) {
-            case json ->
-                screen.json(Json.object()
+        output.print(
+                () -> Json.object()
                         .put("name", name)
                         .put("permits", found.getPermits())
-                        .put("available", found.getAvailable()));
-            case text ->
-                screen.table(List.of(
+                        .put("available", found.getAvailable()),
+                () -> screen.table(List.of(
                         List.of("PERMITS", "AVAILABLE"),
-                        List.of(Integer.toString(found.getPermits()), Integer.toString(found.getAvailable()))));
-        }
+                        List.of(Integer.toString(found.getPermits()), Integer.toString(found.getAvailable())))));
         return ExitCode.OK;
     }
 

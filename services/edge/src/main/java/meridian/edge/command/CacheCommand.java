@@ -1,7 +1,6 @@
 package meridian.edge.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,15 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import meridian.command.ApiCall;
 import meridian.command.ClusterCommand;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.component.Formats;
 import meridian.edge.CacheOperations;
 import meridian.server.HttpCall;
 import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,13 +34,13 @@ abstract class CacheCommand extends ClusterCommand implements Runnable {
             description = "The admin listener of a standalone gateway, instead of a cluster.")
     private @Nullable String admin;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    OutputFormat output = OutputFormat.text;
+    @Mixin
+    final Output output = new Output(screen);
 
     /** @param direct the request to an admin listener, from its URL */
-    final JsonNode run(String operation, JsonNode request, Function<String, HttpCall> direct) {
+    final <Q> JsonNode run(ApiCall<Q, ?> call, Q request, Function<String, HttpCall> direct) {
         if (admin == null) {
-            return remote.with(connection -> connection.run(operation, request));
+            return remote.with(connection -> Json.tree(call.send(connection, request)));
         }
         try {
             HttpCall.Response response = direct.apply("http://" + admin)
@@ -47,7 +48,7 @@ abstract class CacheCommand extends ClusterCommand implements Runnable {
                     .open(Optional.empty());
             JsonNode body = Json.read(response.bytes());
             if (!response.isSuccess()) {
-                throw new Failure(body.path("error").asText());
+                throw new Failure(body.path("message").asText());
             }
             return body;
         } catch (IOException | IllegalArgumentException e) {
@@ -100,10 +101,8 @@ abstract class CacheCommand extends ClusterCommand implements Runnable {
 
         @Override
         public void run() {
-            ObjectNode request = Json.object().put("soft", soft);
-            urls.forEach(request.putArray("urls")::add);
-            (all ? List.of("*") : prefixes).forEach(request.putArray("prefixes")::add);
-            tags.forEach(request.putArray("tags")::add);
+            CacheOperations.Selection request =
+                    new CacheOperations.Selection(urls, all ? List.of("*") : prefixes, tags, soft);
             JsonNode result = run(
                     CacheOperations.PURGE,
                     request,
@@ -114,13 +113,11 @@ abstract class CacheCommand extends ClusterCommand implements Runnable {
                     .filter(node -> !node.path("applied").asBoolean())
                     .map(CacheCommand::name)
                     .toList();
-            if (output == OutputFormat.json) {
-                screen.json(result);
-            } else {
+            output.print(() -> result, () -> {
                 int nodes = result.path("nodes").size() - missing.size();
                 screen.print("Purged " + Formats.count(result.path("objects").asLong(), "response")
                         + (result.path("nodes").isEmpty() ? "." : " on " + Formats.count(nodes, "node") + "."));
-            }
+            });
             if (!missing.isEmpty()) {
                 throw new Failure("Not confirmed by " + Formats.list(missing)
                         + ". The purge is committed: a node applies it when it is back,"
@@ -140,13 +137,13 @@ abstract class CacheCommand extends ClusterCommand implements Runnable {
         public void run() {
             JsonNode result = run(
                     CacheOperations.CACHED,
-                    Json.object().put("url", url),
+                    new CacheOperations.Query(url),
                     base -> new HttpCall(
                             "GET",
                             base + "/cache?url=" + URLEncoder.encode(url, StandardCharsets.UTF_8),
                             RESPONSE_MAX));
-            if (output == OutputFormat.json) {
-                screen.json(result);
+            if (!output.isTable()) {
+                output.print(result);
                 return;
             }
             List<List<String>> rows = new ArrayList<>();

@@ -13,9 +13,10 @@ import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.HttpJson;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.PasswordSource;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -53,8 +54,8 @@ final class EdgeTopCommand extends BaseCommand implements Callable<Integer> {
             description = "Exit after this many polls (default: never).")
     private long polls = Long.MAX_VALUE;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     private final Ticker ticker = Machine.ticker();
 
@@ -93,22 +94,19 @@ final class EdgeTopCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private void show(GatewaySample now, GatewaySample earlier) {
-        switch (output) {
-            case json -> screen.json(now.json(earlier));
-            case text -> {
-                screen.print((isWatched() ? CLEAR : "") + now.underWay() + " requests in flight"
-                        + (now.draining() ? "; the gateway accepts no new connections" : ""));
-                screen.print("");
-                screen.table(now.routeRows(earlier));
-                screen.print("");
-                if (!now.caches().isEmpty()) {
-                    screen.table(now.cacheRows(earlier));
-                    screen.print("");
-                }
-                screen.table(now.endpointRows(earlier));
+        output.print(() -> now.json(earlier), () -> {
+            screen.print((isWatched() ? CLEAR : "") + now.underWay() + " requests in flight"
+                    + (now.draining() ? "; the gateway accepts no new connections" : ""));
+            screen.print("");
+            screen.table(now.routeRows(earlier));
+            screen.print("");
+            if (!now.caches().isEmpty()) {
+                screen.table(now.cacheRows(earlier));
                 screen.print("");
             }
-        }
+            screen.table(now.endpointRows(earlier));
+            screen.print("");
+        });
     }
 
     /** A terminal shows one updating table; a file gets all of them. */

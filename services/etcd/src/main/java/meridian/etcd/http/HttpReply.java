@@ -51,6 +51,11 @@ final class HttpReply {
         return whole(status, type, text, EmptyHttpHeaders.INSTANCE);
     }
 
+    /** Closes the connection, whatever has been sent. */
+    void abort() {
+        context.close();
+    }
+
     void refuseMethod(HttpMethod allowed) {
         whole(
                 HttpResponseStatus.METHOD_NOT_ALLOWED,

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.base.Version;
+import meridian.command.ApiCall;
 import meridian.server.Tasks;
 import meridian.server.trace.Tracer;
 
@@ -28,6 +29,9 @@ record HttpRouter(JsonGateway gateway) {
         if (isFromPage(request)) {
             return page(
                     reply, HttpResponseStatus.FORBIDDEN, "Browser requests are not allowed: omit the Origin header.");
+        }
+        if (uri.path().startsWith(ApiCall.PREFIX) && gateway.api().isPresent()) {
+            return new ApiTask(gateway.api().get(), request, metadata(request), origin, gateway);
         }
         Optional<JsonRoutes.Route> route = gateway.routes().find(uri.path());
         if (route.isPresent()) {

@@ -1,7 +1,10 @@
 package meridian.etcd.http;
 
+import java.util.Optional;
 import meridian.access.AuditTrail;
 import meridian.component.HealthCheck;
+import meridian.component.api.Api;
+import meridian.etcd.AuthInterceptor;
 import meridian.etcd.LargeRequests;
 import meridian.etcd.RequestObserver;
 import meridian.etcd.UnfinishedRequests;
@@ -10,6 +13,7 @@ import meridian.etcd.UnfinishedRequests;
  * The gateway for HTTP/1.1 requests.
  *
  * @param messageBytesMax the largest request, in its gRPC encoding
+ * @param api empty for a server without a node
  */
 public record JsonGateway(
         JsonRoutes routes,
@@ -19,4 +23,6 @@ public record JsonGateway(
         UnfinishedRequests unfinished,
         LargeRequests large,
         HttpLimits limits,
-        int messageBytesMax) {}
+        int messageBytesMax,
+        Optional<Api> api,
+        AuthInterceptor interceptor) {}

@@ -3,18 +3,25 @@ package meridian.files.command;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Disk;
-import meridian.command.ApiCall;
 import meridian.command.BaseCommand;
 import meridian.command.CommandEntry;
+import meridian.command.Confirmation;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.component.application.PlacementOptions;
+import meridian.command.Output;
+import meridian.command.Text;
+import meridian.component.api.Item;
+import meridian.component.api.PlacementOptions;
+import meridian.component.api.ResourceClient;
+import meridian.component.api.ResourceCommands;
+import meridian.files.BucketKind;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
@@ -27,9 +34,6 @@ import picocli.CommandLine.Parameters;
 
 /** Buckets and objects from the command line. */
 public abstract class FilesCommand extends BaseCommand implements Callable<Integer> {
-    /** The user of the connection; empty while access control is off. */
-    public static final ApiCall<Boolean, String> CURRENT_USER =
-            new ApiCall<>("files", "current-user", Boolean.class, String.class);
 
     private static final String SCHEME = "s3://";
 
@@ -38,18 +42,34 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "files",
-                "Manages S3 buckets and objects.",
-                () -> List.of(
-                        CommandEntry.of("mb", () -> new MakeBucket()),
-                        CommandEntry.of("ls", () -> new Show()),
-                        CommandEntry.of("cp", () -> new Copy()),
-                        CommandEntry.of("sync", () -> new Sync()),
-                        CommandEntry.of("rm", () -> new Remove()),
-                        CommandEntry.of("share", () -> new Share()),
-                        CommandEntry.of("key", () -> new Key()),
-                        CommandEntry.of("quota", () -> new Quota()),
-                        CommandEntry.of("repair", () -> new Repair())));
+                        "files",
+                        "Manages S3 buckets and objects.",
+                        () -> List.of(
+                                CommandEntry.group("bucket", "Manages buckets.", () -> buckets()),
+                                CommandEntry.of("mb", () -> new MakeBucket()),
+                                CommandEntry.of("list", () -> new Show()).alias("ls"),
+                                CommandEntry.of("cp", () -> new Copy()),
+                                CommandEntry.of("sync", () -> new Sync()),
+                                CommandEntry.of("delete", () -> new Remove()).alias("rm"),
+                                CommandEntry.of("share", () -> new Share()),
+                                CommandEntry.of("key", () -> new Key()),
+                                CommandEntry.of("repair", () -> new Repair())))
+                .suggestedFor("s3", "minio");
+    }
+
+    private static List<CommandEntry> buckets() {
+        return new ResourceCommands<>(BucketKind.KIND, "files bucket", "photos")
+                .table(
+                        "NAME HOME SURVIVES OBJECTS BYTES",
+                        item -> List.of(
+                                item.name(),
+                                item.setting("home").isEmpty() ? "-" : item.setting("home"),
+                                item.observed().survives(),
+                                item.observed().objects(),
+                                item.observed().bytes()))
+                .examples("create", "--versioning", "--home eu --survive zone")
+                .examples("set", "--quota-mib 10240")
+                .with();
     }
 
     abstract void run();
@@ -104,7 +124,7 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
     }
 
     @Command(
-            description = "Creates a bucket.",
+            description = "Creates a bucket, as `files bucket create` does.",
             footer = {
                 "",
                 "Examples:",
@@ -120,11 +140,11 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
 
         @Override
         void run() {
-            String location =
-                    placement.isGiven() ? BucketResource.location(options.remote.with(placement::resolve)) : "";
-            options.with(s3 -> BucketResource.create(s3, name(url).with(""), location));
+            Item<BucketKind.Status> created = options.remote.with(cluster -> new ResourceClient<>(
+                            BucketKind.KIND, cluster)
+                    .create(name(url).bucket(), PlacementOptions.keys(placement.home(), placement.survive()), false));
             screen.remark("Created bucket " + url + ".");
-            if (location.isEmpty() && placement.home().isPresent()) {
+            if (created.setting("home").isEmpty() && placement.home() != null) {
                 screen.remark(
                         "Its replicas are in three regions, and its leader is that of the space meridian-files. Only --survive zone or none keeps a bucket at home.");
             }
@@ -133,36 +153,54 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
 
     @Command(
             description = "Lists buckets, or the objects in one.",
-            footer = {"", "Examples:", "  meridian files ls", "  meridian files ls s3://photos/2026/"})
+            footer = {"", "Examples:", "  meridian files list", "  meridian files ls s3://photos/2026/"})
     static final class Show extends FilesCommand {
         @Parameters(paramLabel = "URL", arity = "0..1", description = "s3://BUCKET/PREFIX.")
         private String url = "";
+
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         void run() {
             options.with(s3 -> {
                 if (url.isEmpty()) {
-                    table(
-                            s3.call("GET", name(SCHEME), Map.of(), S3Client.NO_BODY)
-                                    .xml()
-                                    .at("Buckets")
-                                    .all("Bucket"),
-                            "Name",
-                            "BucketRegion",
-                            "Survives",
-                            "Objects",
-                            "Bytes");
+                    List<Xml> buckets = s3.call("GET", name(SCHEME), Map.of(), S3Client.NO_BODY)
+                            .xml()
+                            .at("Buckets")
+                            .all("Bucket");
+                    String[] columns = {"Name", "BucketRegion", "Survives", "Objects", "Bytes"};
+                    output.print(
+                            () -> buckets.stream()
+                                    .map(each -> fields(each, columns))
+                                    .toList(),
+                            () -> table(buckets, columns));
                     return;
                 }
                 s3.pages(name(url), "/")
                         .forEach(page -> Stream.concat(
                                         page.all("CommonPrefixes").stream(), page.all("Contents").stream())
-                                .forEach(each -> screen.print("%-20s %12s  %s"
-                                        .formatted(
-                                                each.text("LastModified").replace(".000", ""),
-                                                each.text("Size"),
-                                                each.text("Key") + each.text("Prefix")))));
+                                .forEach(this::print));
             });
+        }
+
+        private void print(Xml entry) {
+            output.next(
+                    () -> fields(entry, "Prefix", "Key", "Size", "LastModified"),
+                    () -> screen.print("%-20s %12s  %s"
+                            .formatted(
+                                    entry.text("LastModified").replace(".000", ""),
+                                    entry.text("Size"),
+                                    Text.printable(entry.text("Key") + entry.text("Prefix")))));
+        }
+
+        /** The fields have the names of S3's elements, as in the output of its own command line. */
+        private static Map<String, String> fields(Xml element, String... names) {
+            Map<String, String> fields = new LinkedHashMap<>();
+            Stream.of(names)
+                    .filter(name -> !element.text(name).isEmpty())
+                    .forEach(name -> fields.put(name, element.text(name)));
+            return fields;
         }
     }
 
@@ -232,8 +270,8 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
             footer = {
                 "",
                 "Examples:",
-                "  meridian files rm s3://photos/cat.jpg",
-                "  meridian files rm s3://photos/2025 --recursive"
+                "  meridian files delete s3://photos/cat.jpg",
+                "  meridian files delete s3://photos/2025 --recursive --yes"
             })
     static final class Remove extends FilesCommand {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET/KEY.")
@@ -242,8 +280,14 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
         @Option(names = "--recursive", description = "Delete all objects under the prefix.")
         private boolean recursive;
 
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
         @Override
         void run() {
+            if (recursive) {
+                confirmation.require("all objects under " + url);
+            }
             options.with(s3 -> (recursive
                             ? s3.objects(folder(url)).map(each -> name(url).with(each.text("Key")))
                             : Stream.of(name(url)))
@@ -283,26 +327,6 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
             S3Client s3 = options.lasting(Duration.ZERO);
             screen.print("export AWS_ACCESS_KEY_ID=" + s3.key().id() + " AWS_SECRET_ACCESS_KEY="
                     + s3.key().secret() + " AWS_ENDPOINT_URL=" + s3.endpoint());
-        }
-    }
-
-    @Command(
-            description = "Sets a bucket's size quota.",
-            footer = {"", "Examples:", "  meridian files quota s3://photos --mib 10240"})
-    static final class Quota extends FilesCommand {
-        @Parameters(paramLabel = "URL", description = "s3://BUCKET.")
-        private String url = "";
-
-        @Option(names = "--mib", paramLabel = "N", required = true, description = "0 for no limit.")
-        private int mebibytes;
-
-        @Override
-        void run() {
-            options.with(s3 -> s3.call(
-                    mebibytes == 0 ? "DELETE" : "PUT",
-                    name(url),
-                    Map.of("quota", ""),
-                    new Xml("Quota").add("Bytes", (long) mebibytes << 20).document()));
         }
     }
 

@@ -11,6 +11,7 @@ import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.component.api.Api;
 import meridian.protocol.CreateTokenRequest;
 import meridian.protocol.CreateTokenResponse;
 import meridian.protocol.RevokeTokenRequest;
@@ -28,11 +29,7 @@ final class FilesOptions {
     private final PasswordSource passwords;
 
     FilesOptions(CommandContext context) {
-        this(context, context.remote());
-    }
-
-    FilesOptions(CommandContext context, Remote remote) {
-        this.remote = remote;
+        this.remote = context.remote();
         this.passwords = context.passwords();
     }
 
@@ -48,7 +45,7 @@ final class FilesOptions {
         return remote.user()
                 .or(() -> remote.tls()
                         .map(Remote.ClientTls::certificate)
-                        .map(_ -> remote.with(cluster -> FilesCommand.CURRENT_USER.send(cluster, true)))
+                        .map(_ -> remote.with(cluster -> Api.CURRENT_USER.send(cluster)))
                         .filter(name -> !name.isEmpty()));
     }
 

@@ -13,7 +13,6 @@ import meridian.base.Disk;
 import meridian.base.Hashes;
 import meridian.base.Machine;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.Screen;
 import meridian.s3.ObjectName;
@@ -28,7 +27,7 @@ record Transfers(S3Client s3, Disk disk, Screen screen) {
                 .filter(found -> !found.isFolder())
                 .orElseThrow(() -> new Failure(file + " is not a file. For a folder use `meridian files sync`."))
                 .size();
-        try (ProgressBar bar = screen.progressBar(OutputFormat.text)) {
+        try (ProgressBar bar = screen.progressBar()) {
             s3.upload(disk, file, name, done -> bar.show(done, size));
         }
         screen.remark(file + " -> s3://" + name);
@@ -43,7 +42,7 @@ record Transfers(S3Client s3, Disk disk, Screen screen) {
         disk.createFolders(Objects.requireNonNull(draft.getParent()));
         try (InputStream in = response.body();
                 Disk.Appender out = disk.create(draft);
-                ProgressBar bar = screen.progressBar(OutputFormat.text)) {
+                ProgressBar bar = screen.progressBar()) {
             for (long done = 0; done < response.length(); bar.show(done, response.length())) {
                 byte[] piece = in.readNBytes(1 << 20);
                 if (piece.length == 0) {

@@ -206,7 +206,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         return mayAll(authorizer(caller), action, prefix);
     }
 
-    private static boolean mayAll(Authorizer user, Permission.Action action, ObjectName prefix) {
+    public static boolean mayAll(Authorizer user, Permission.Action action, ObjectName prefix) {
         return may(user, action, prefix, KeyRange.prefix(Bytes.utf8(prefix.toString())));
     }
 

@@ -1,7 +1,7 @@
 package meridian.flow.command;
 
 import java.util.List;
-import java.util.stream.Stream;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.flow.FlowApi;
@@ -18,9 +18,18 @@ final class ConnectionCommands {
                 "connection",
                 "Manages the databases and HTTP APIs that pipelines use.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new Put()),
-                        CommandEntry.of("list", () -> new ListAll()),
-                        CommandEntry.of("delete", () -> new Delete())));
+                        CommandEntry.of("set", () -> new Put()).alias("create"),
+                        ApiCommand.table(
+                                "list",
+                                FlowApi.LIST_CONNECTIONS,
+                                "flow connection list",
+                                "NAME URL",
+                                each -> List.of(each.name(), each.url())),
+                        ApiCommand.change(
+                                "delete",
+                                FlowApi.DELETE_CONNECTION,
+                                "flow connection delete shop",
+                                name -> "Deleted connection \"" + name + "\".")));
     }
 
     @Command(
@@ -53,33 +62,6 @@ final class ConnectionCommands {
                     : context.passwords().fresh("connection " + name);
             send(cluster, FlowApi.SET_CONNECTION, new FlowApi.NamedConnection(name, url, secret, header));
             screen.print("Saved connection \"" + name + "\".");
-        }
-    }
-
-    @Command(
-            description = "Lists the connections, without their secrets.",
-            footer = {"", "Examples:", "  meridian flow connection list"})
-    private static final class ListAll extends FlowCommand {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            screen.table(
-                    "NAME URL",
-                    Stream.of(send(cluster, FlowApi.LIST_CONNECTIONS, true))
-                            .map(each -> List.of(each.name(), each.url())));
-        }
-    }
-
-    @Command(
-            description = "Deletes a connection that no pipeline uses.",
-            footer = {"", "Examples:", "  meridian flow connection delete shop"})
-    private static final class Delete extends FlowCommand {
-        @Parameters(paramLabel = "NAME", description = "The connection.")
-        private String name = "";
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            send(cluster, FlowApi.DELETE_CONNECTION, name);
-            screen.print("Deleted connection \"" + name + "\".");
         }
     }
 }

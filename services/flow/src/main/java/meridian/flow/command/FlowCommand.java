@@ -1,6 +1,5 @@
 package meridian.flow.command;
 
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import meridian.command.ApiCall;
@@ -8,8 +7,11 @@ import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
+import meridian.command.Waiting;
+import meridian.component.api.ResourceClient;
 import meridian.flow.FlowApi;
-import picocli.CommandLine.Option;
+import meridian.flow.PipelineKind;
+import picocli.CommandLine.Mixin;
 
 /** What the subcommands of {@code meridian flow} share. */
 abstract class FlowCommand extends RemoteCommand {
@@ -19,26 +21,26 @@ abstract class FlowCommand extends RemoteCommand {
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request) {
-        boolean plans = request instanceof FlowApi.Deploy
-                || request instanceof FlowApi.Sample
-                || request instanceof FlowApi.Declared;
-        return call.send(plans ? new ClusterConnection(cluster.channel(), PLANNING_TIMEOUT) : cluster, request);
+        boolean plans = request instanceof FlowApi.Deploy || request instanceof FlowApi.Sample;
+        return call.send(plans ? cluster.waiting(PLANNING_TIMEOUT) : cluster, request);
     }
 
     /** The option of commands that change a pipeline. */
     static final class Wait {
         private static final Duration PENDING_MAX = Duration.ofMinutes(1);
 
-        @Option(names = "--detach", description = "Do not wait until the change has taken effect.")
-        private boolean detach;
+        @Mixin
+        private final Waiting waiting = new Waiting();
 
         /** The error of this read must not suggest that the change has failed. */
         private static FlowApi.Status statusAfterChange(ClusterConnection cluster, String name) {
             try {
-                return send(cluster, FlowApi.STATUS, name);
-            } catch (Failure | StatusRuntimeException e) {
+                return new ResourceClient<>(PipelineKind.KIND, cluster)
+                        .get(name)
+                        .observed();
+            } catch (Failure e) {
                 throw new Failure(
-                        "Changed pipeline \"" + name + "\", but failed to read its status: run ./meridian flow status "
+                        "Changed pipeline \"" + name + "\", but failed to read its status: run ./meridian flow show "
                                 + name,
                         e);
             }
@@ -46,7 +48,7 @@ abstract class FlowCommand extends RemoteCommand {
 
         /** Waits until the pipeline runs, has ended or fails. */
         void forPipeline(ClusterConnection cluster, String name, Screen screen) {
-            for (int pendingPolls = 0; !detach; LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
+            for (int pendingPolls = 0; !waiting.isSkipped(); LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
                 FlowApi.Status status = statusAfterChange(cluster, name);
                 boolean waits =
                         switch (status.state()) {

@@ -4,19 +4,23 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import meridian.command.ApiCommand;
 import meridian.command.BaseCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.component.application.Declaration;
-import meridian.component.application.PlacementOptions;
+import meridian.command.InputFile;
+import meridian.component.api.Declaration;
+import meridian.component.api.PlacementOptions;
+import meridian.component.api.ResourceCommands;
 import meridian.flow.FlowApi;
+import meridian.flow.PipelineKind;
 import meridian.pipeline.PipelineFile;
 import meridian.server.config.YamlTree;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code meridian flow}, and its subcommands that take a file. */
 public final class FlowCommands {
@@ -24,28 +28,32 @@ public final class FlowCommands {
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "flow",
-                "Runs data pipelines.",
-                () -> List.of(
-                        CommandEntry.of("check", () -> new Check()),
-                        CommandEntry.of("preview", () -> new Preview()),
-                        CommandEntry.of("run", () -> new Run()),
-                        CommandEntry.of("list", () -> new PipelineCommands.ListAll()),
-                        CommandEntry.of("status", () -> new PipelineCommands.Status()),
-                        CommandEntry.of("logs", () -> new PipelineCommands.Logs()),
-                        CommandEntry.of("versions", () -> new PipelineCommands.Versions()),
-                        CommandEntry.of("pause", () -> new PipelineCommands.Pause()),
-                        CommandEntry.of("resume", () -> new PipelineCommands.Resume()),
-                        CommandEntry.of("replay", () -> new PipelineCommands.Replay()),
-                        CommandEntry.of("stop", () -> new PipelineCommands.Stop()),
-                        CommandEntry.of("delete", () -> new PipelineCommands.Delete()),
-                        CommandEntry.of("schema", () -> new Schema()),
-                        ConnectionCommands.group()));
+                        "flow",
+                        "Runs data pipelines.",
+                        () -> new ResourceCommands<>(PipelineKind.KIND, "flow", "sales")
+                                .table(
+                                        "NAME STATE VERSION NODE OWNER ID ERROR",
+                                        item -> StatusText.row(item.observed()))
+                                .details((item, screen) -> StatusText.print(item.observed(), screen))
+                                .examples("create", "-f sales.yaml")
+                                .with(
+                                        CommandEntry.of("check", () -> new Check()),
+                                        CommandEntry.of("preview", () -> new Preview()),
+                                        CommandEntry.of("run", () -> new Run()),
+                                        ApiCommand.lines("logs", FlowApi.LOGS, "flow logs sales"),
+                                        CommandEntry.of("versions", () -> new PipelineCommands.Versions()),
+                                        CommandEntry.of("pause", () -> new PipelineCommands.Pause()),
+                                        CommandEntry.of("resume", () -> new PipelineCommands.Resume()),
+                                        CommandEntry.of("replay", () -> new PipelineCommands.Replay()),
+                                        CommandEntry.of("stop", () -> new PipelineCommands.Stop()),
+                                        CommandEntry.of("schema", () -> new Schema()),
+                                        ConnectionCommands.group()))
+                .suggestedFor("pipeline", "flink");
     }
 
     private abstract static class FileCommand extends FlowCommand {
-        @Parameters(paramLabel = "FILE", description = "The pipeline file, or - for standard input.")
-        Path file = Path.of("");
+        @Mixin
+        final InputFile file = new InputFile();
     }
 
     @Command(
@@ -54,7 +62,8 @@ public final class FlowCommands {
     private static final class Check extends FileCommand {
         @Override
         protected void run(ClusterConnection cluster) {
-            FlowApi.Checked checked = send(cluster, FlowApi.CHECK, new FlowApi.Deploy(read(file), "", false, false));
+            FlowApi.Checked checked =
+                    send(cluster, FlowApi.CHECK, new FlowApi.Deploy(read(file.path()), "", false, false));
             StatusText.print(checked, screen);
             screen.print("The " + (checked.batch() ? "batch" : "streaming") + " pipeline \"" + checked.name()
                     + "\" is valid.");
@@ -84,7 +93,7 @@ public final class FlowCommands {
                             .filter(line -> !line.isBlank())
                             .limit(Math.max(1, records))
                             .toList()));
-            send(cluster, FlowApi.PREVIEW, new FlowApi.Sample(read(file), samples, records))
+            send(cluster, FlowApi.PREVIEW, new FlowApi.Sample(read(file.path()), samples, records))
                     .tables()
                     .forEach((part, rows) -> {
                         screen.print("-- " + part);
@@ -122,13 +131,12 @@ public final class FlowCommands {
         private final PlacementOptions placement = new PlacementOptions();
 
         private String placed(String text) {
-            if (placement.survival().isPresent()) {
+            if (placement.survive() != null) {
                 throw new Failure(
                         "A pipeline survives what its sources, sinks and checkpoints survive: remove --survive.");
             }
             try {
-                return placement
-                        .home()
+                return Optional.ofNullable(placement.home())
                         .map(home -> YamlTree.withKey(text, Declaration.HOME, home))
                         .orElse(text);
             } catch (IllegalArgumentException e) {
@@ -138,8 +146,8 @@ public final class FlowCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            FlowApi.Checked deployed =
-                    send(cluster, FlowApi.RUN, new FlowApi.Deploy(placed(read(file)), flink, discardState, replay));
+            FlowApi.Checked deployed = send(
+                    cluster, FlowApi.RUN, new FlowApi.Deploy(placed(read(file.path())), flink, discardState, replay));
             StatusText.print(deployed, screen);
             screen.print("Deployed version " + deployed.version() + " of pipeline \"" + deployed.name() + "\".");
             wait.forPipeline(cluster, deployed.name(), screen);

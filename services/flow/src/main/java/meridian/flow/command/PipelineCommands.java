@@ -7,8 +7,7 @@ import java.util.stream.Stream;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
-import meridian.command.Text;
+import meridian.command.Output;
 import meridian.flow.FlowApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,62 +34,6 @@ final class PipelineCommands {
     }
 
     @Command(
-            description = "Lists the pipelines.",
-            footer = {"", "Examples:", "  meridian flow list"})
-    static final class ListAll extends FlowCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            FlowApi.Status[] all = send(cluster, FlowApi.LIST, true);
-            if (output == OutputFormat.json) {
-                screen.json(all);
-            } else {
-                screen.table(
-                        "NAME STATE VERSION NODE OWNER ID ERROR",
-                        Stream.of(all)
-                                .map(each -> List.of(
-                                        each.name(),
-                                        each.state().label(),
-                                        Integer.toString(each.version()),
-                                        each.node(),
-                                        each.owner(),
-                                        each.id(),
-                                        StatusText.reason(each))));
-            }
-        }
-    }
-
-    @Command(
-            description = "Shows a pipeline's state, rates, lag, rejects and errors.",
-            footer = {"", "Examples:", "  meridian flow status sales"})
-    static final class Status extends Named {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            FlowApi.Status status = send(cluster, FlowApi.STATUS, name);
-            if (output == OutputFormat.json) {
-                screen.json(status);
-            } else {
-                StatusText.print(status, screen);
-            }
-        }
-    }
-
-    @Command(
-            description = "Prints the newest log lines of a pipeline's workers.",
-            footer = {"", "Examples:", "  meridian flow logs sales"})
-    static final class Logs extends Named {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            Stream.of(send(cluster, FlowApi.LOGS, name)).map(Text::printable).forEach(screen::print);
-        }
-    }
-
-    @Command(
             description = "Lists a pipeline's versions, or prints the file of one.",
             footer = {
                 "",
@@ -102,14 +45,17 @@ final class PipelineCommands {
         @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "The version to print.")
         private int number;
 
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         protected void run(ClusterConnection cluster) {
             Stream<FlowApi.VersionText> all = Stream.of(send(cluster, FlowApi.VERSIONS, name));
             if (number == 0) {
-                screen.table(
+                output.table(
                         "VERSION DEPLOYED OWNER",
-                        all.map(each -> List.of(
-                                Integer.toString(each.number()), StatusText.time(each.millis()), each.owner())));
+                        all.toList(),
+                        each -> List.of(each.number(), StatusText.time(each.millis()), each.owner()));
             } else {
                 // YAML allows no control characters.
                 screen.print(all.filter(each -> each.number() == number)
@@ -175,17 +121,6 @@ final class PipelineCommands {
         @Override
         protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.STOP, name);
-        }
-    }
-
-    @Command(
-            description = "Deletes a stopped pipeline with its versions, webhook data and rejects.",
-            footer = {"", "Examples:", "  meridian flow delete sales"})
-    static final class Delete extends Named {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            send(cluster, FlowApi.DELETE, name);
-            screen.print("Deleted pipeline \"" + name + "\".");
         }
     }
 }

@@ -111,4 +111,15 @@ final class StatusText {
     private static String value(FlowApi.Part part, String name, Function<Long, String> format) {
         return Optional.ofNullable(part.values().get(name)).map(format).orElse("-");
     }
+
+    static List<?> row(FlowApi.Status status) {
+        return List.of(
+                status.name(),
+                status.state().label(),
+                status.version(),
+                status.node(),
+                status.owner(),
+                status.id(),
+                reason(status));
+    }
 }

@@ -1,6 +1,5 @@
 package meridian.kafka.command;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +7,7 @@ import java.util.concurrent.Callable;
 import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -47,11 +46,8 @@ class ConsumeCommand extends BaseCommand implements Callable<Integer> {
     @Option(names = "--count", paramLabel = "N", description = "Exit after this many messages.")
     private long count = Long.MAX_VALUE;
 
-    @Option(
-            names = "--output",
-            paramLabel = "FORMAT",
-            description = "text or json, one object per line (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Command(
             description = "Prints new messages until interrupted.",
@@ -139,17 +135,13 @@ class ConsumeCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private void write(ConsumerRecord<String, String> record) {
-        switch (output) {
-            case text -> screen.print(String.valueOf(record.value()));
-            case json -> {
-                ObjectNode json = Json.object()
+        output.next(
+                () -> Json.object()
                         .put("partition", record.partition())
                         .put("offset", record.offset())
                         .put("timestamp", record.timestamp())
                         .put("key", record.key())
-                        .put("value", record.value());
-                screen.print(json.toString());
-            }
-        }
+                        .put("value", record.value()),
+                () -> screen.print(String.valueOf(record.value())));
     }
 }

@@ -5,7 +5,8 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
-import meridian.component.UserApi;
+import meridian.component.api.Denials;
+import meridian.component.api.Request;
 import meridian.messaging.protocol.Rights;
 import meridian.messaging.route.Subject;
 import meridian.server.Refusal;
@@ -24,7 +25,7 @@ public record Bridge(String name, String subject, String topic, boolean toTopic,
 
     /** @throws Refusal unless the bridge may run */
     Topics topics(NodeContext node) {
-        UserApi.denial(node.access().authorizer(UserApi.callerOf(owner)), permissions())
+        Denials.of(node.access().authorizer(Request.callerOf(owner)), permissions())
                 .ifPresent(_ -> {
                     throw new Refusal("The bridge's owner has lost a permission.");
                 });

@@ -3,6 +3,7 @@ package meridian.messaging.bridge;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -10,19 +11,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.access.Authorizer;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
-import meridian.component.Topics;
-import meridian.component.UserApi;
+import meridian.component.api.Change;
+import meridian.component.api.Denials;
+import meridian.component.api.Item;
+import meridian.component.api.Quota;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
+import meridian.messaging.protocol.Rights;
 import meridian.messaging.route.Broker;
-import meridian.messaging.route.Subject;
 import meridian.server.Refusal;
 
 /** Keeps the cluster's bridges, and runs this node's part of each. */
-public final class Bridges implements AutoCloseable {
+public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State>, AutoCloseable {
     public static final String OFFSETS = "offsets/";
     private static final String BRIDGES = "bridges/";
     private static final int BRIDGES_MAX = 32;
@@ -96,61 +102,97 @@ public final class Bridges implements AutoCloseable {
         return recorderBytes.get() == 0;
     }
 
-    public boolean create(UserApi.Request request, Bridge given) {
-        Bridge bridge = new Bridge(given.name(), given.subject(), given.topic(), given.toTopic(), request.owner());
-        Subject subject = Subject.of(bridge.subject());
-        Refusal.unless(
-                bridge.name().matches("[\\w.-]{1,64}"),
-                "A bridge's name has up to 64 letters, digits, dots, dashes and underscores.");
-        Refusal.unless(
-                bridge.toTopic() ? subject.isValidPattern() : subject.isValidLiteral(),
-                "The subject is invalid. Wildcards are allowed only with --to-topic.");
-        request.require(bridge.name(), UserApi.denial(request.user(), bridge.permissions()));
-        Topics topics = bridge.topics(node);
-        Refusal.unless(topics.list().containsKey(bridge.topic()), "There is no topic \"" + bridge.topic() + "\".");
-        Map<Integer, Long> ends = new HashMap<>();
-        topics.ranges(bridge.topic(), 0).forEach((partition, range) -> ends.put(partition, range.end()));
-        node.state().update(txn -> {
-            Refusal.unless(row(bridge.name()).get(txn).isEmpty(), "Bridge \"" + bridge.name() + "\" exists already.");
-            Refusal.unless(
-                    txn.scan(KeyRange.prefix(Bytes.utf8(BRIDGES)), BRIDGES_MAX).size() < BRIDGES_MAX,
-                    "A cluster has at most " + BRIDGES_MAX + " bridges.");
-            row(bridge.name()).put(txn, bridge);
-            offsets(bridge.name()).put(txn, new TopicPublisher.Offsets(ends));
-        });
-        sync.callAll(true, TIMEOUT).join();
-        return true;
+    @Override
+    public BridgeKind kind() {
+        return BridgeKind.KIND;
     }
 
-    public boolean delete(UserApi.Request request, String name) {
-        request.require(
-                name,
-                Optional.of("There is no bridge \"" + name + "\" that you may manage.")
-                        .filter(_ -> manageable(request)
-                                .noneMatch(each -> each.name().equals(name))));
-        node.state().update(txn -> {
-            row(name).delete(txn);
-            offsets(name).delete(txn);
-        });
-        sync.callAll(true, TIMEOUT).join();
-        return true;
+    /** A user manages the bridges that the user could create. {@link #check} tests that for a new one. */
+    @Override
+    public Optional<String> denial(Authorizer user, Use use, String name) {
+        boolean may = row(name)
+                .get()
+                .map(bridge -> Denials.of(user, bridge.permissions()).isEmpty())
+                .orElseGet(() -> use == Use.PUT ? user.hasAny(Rights.KIND) : user.isUnlimited());
+        return Optional.of("Permission denied: there is no bridge \"" + name + "\" that you may manage.")
+                .filter(_ -> !may);
     }
 
-    public Status[] list(UserApi.Request request) {
+    @Override
+    public Collection<String> names() {
+        return row("").below().keySet();
+    }
+
+    @Override
+    public Optional<BridgeKind.Spec> find(String name) {
+        return row(name).get().map(BridgeKind.Spec::of);
+    }
+
+    @Override
+    public BridgeKind.State status(Request request, String name) {
+        return describe(request, List.of(name)).stream()
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("bridge", name))
+                .observed();
+    }
+
+    @Override
+    public List<Item<BridgeKind.State>> describe(Request request, List<String> names) {
         Map<Bridge, String> errors = new HashMap<>();
         sync.callAll(true, TIMEOUT)
                 .join()
                 .forEach((member, all) ->
                         Stream.of(all).forEach(each -> errors.put(each.bridge, member + ": " + each.error)));
-        return manageable(request)
-                .map(each -> new Status(each, errors.getOrDefault(each, "")))
-                .toArray(Status[]::new);
+        return names.stream()
+                .flatMap(name -> row(name).get().stream())
+                .map(each -> kind().item(
+                                each.name(),
+                                BridgeKind.Spec.of(each),
+                                new BridgeKind.State(each.owner(), errors.getOrDefault(each, ""))))
+                .toList();
     }
 
-    private Stream<Bridge> manageable(UserApi.Request request) {
-        return row("").below().values().stream()
-                .filter(each ->
-                        UserApi.denial(request.user(), each.permissions()).isEmpty());
+    @Override
+    public Optional<Quota> quota() {
+        return Optional.of(new Quota("the limit of bridges", BRIDGES_MAX, names().size()));
+    }
+
+    @Override
+    public void check(Request request, Change<BridgeKind.Spec> change) {
+        Bridge bridge = change.wanted().bridge(change.name(), request.owner());
+        request.require(bridge.name(), Denials.of(request.user(), bridge.permissions()));
+        Refusal.unless(
+                change.declared().contains("topics/" + bridge.topic())
+                        || bridge.topics(node).list().containsKey(bridge.topic()),
+                "There is no topic \"" + bridge.topic() + "\".");
+    }
+
+    /** A changed bridge continues at the end of its topic, as a new one does. */
+    @Override
+    public void apply(Request request, Change<BridgeKind.Spec> change) {
+        Bridge bridge = change.wanted().bridge(change.name(), request.owner());
+        Map<Integer, Long> ends = new HashMap<>();
+        bridge.topics(node).ranges(bridge.topic(), 0).forEach((partition, range) -> ends.put(partition, range.end()));
+        node.state().update(txn -> {
+            Refusal.unless(
+                    change.current().isPresent()
+                            || txn.scan(KeyRange.prefix(Bytes.utf8(BRIDGES)), BRIDGES_MAX)
+                                            .size()
+                                    < BRIDGES_MAX,
+                    "A cluster has at most " + BRIDGES_MAX + " bridges.");
+            row(bridge.name()).put(txn, bridge);
+            offsets(bridge.name()).put(txn, new TopicPublisher.Offsets(ends));
+        });
+        sync.callAll(true, TIMEOUT).join();
+    }
+
+    @Override
+    public void delete(Request request, String name) {
+        node.state().update(txn -> {
+            row(name).delete(txn);
+            offsets(name).delete(txn);
+        });
+        sync.callAll(true, TIMEOUT).join();
     }
 
     @Override

@@ -12,17 +12,20 @@ import meridian.base.Machine;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
 import meridian.component.Formats;
 import meridian.component.Header;
 import meridian.component.Subjects;
+import meridian.component.api.ResourceCommands;
 import meridian.messaging.MessagingApi;
+import meridian.messaging.bridge.BridgeKind;
 import meridian.messaging.route.Message;
 import meridian.messaging.route.Subject;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,15 +35,16 @@ public final class MessageCommands {
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "message",
-                "Publishes, subscribes and sends requests, as NATS clients do.",
-                () -> List.of(
-                        CommandEntry.of("pub", () -> new Publish()),
-                        CommandEntry.of("sub", () -> new Subscribe()),
-                        CommandEntry.of("request", () -> new Request()),
-                        CommandEntry.of("reply", () -> new Respond()),
-                        CommandEntry.of("top", () -> new Top()),
-                        BridgeCommands.group()));
+                        "message",
+                        "Publishes, subscribes and sends requests, as NATS clients do.",
+                        () -> List.of(
+                                CommandEntry.of("pub", () -> new Publish()),
+                                CommandEntry.of("sub", () -> new Subscribe()),
+                                CommandEntry.of("request", () -> new Request()),
+                                CommandEntry.of("reply", () -> new Respond()),
+                                CommandEntry.of("top", () -> new Top()),
+                                CommandEntry.group("bridge", "Connects subjects and Kafka topics.", () -> bridges())))
+                .suggestedFor("nats");
     }
 
     private abstract static class Sender extends ClientCommand {
@@ -169,14 +173,14 @@ public final class MessageCommands {
             description = "Shows the nodes' rates, and their busiest clients and subjects.",
             footer = {"", "Examples:", "  meridian message top"})
     private static final class Top extends RemoteCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         protected void run(ClusterConnection cluster) {
-            List<MessagingApi.NodeStatus> nodes = List.of(MessagingApi.TOP.send(cluster, true));
-            if (output == OutputFormat.json) {
-                screen.json(nodes);
+            List<MessagingApi.NodeStatus> nodes = List.of(MessagingApi.TOP.send(cluster));
+            if (!output.isTable()) {
+                output.print(nodes);
                 return;
             }
             screen.table(
@@ -213,5 +217,24 @@ public final class MessageCommands {
                                     .map(each ->
                                             List.of(node.node(), each.subject(), each.queue(), each.subscriptions()))));
         }
+    }
+
+    private static List<CommandEntry> bridges() {
+        return new ResourceCommands<>(BridgeKind.KIND, "message bridge", "history")
+                .table(
+                        "NAME SUBJECT DIRECTION TOPIC OWNER ERROR",
+                        item -> List.of(
+                                item.name(),
+                                item.setting("subject"),
+                                item.setting("to-topic").isEmpty() ? "from" : "to",
+                                item.setting("to-topic") + item.setting("from-topic"),
+                                item.observed().owner(),
+                                item.observed().error()))
+                .help("It records a subject in a topic, or publishes a topic's new messages.")
+                .examples(
+                        "create",
+                        "--subject 'orders.>' --to-topic orders",
+                        "--subject prices.changed --from-topic prices")
+                .with();
     }
 }

@@ -49,7 +49,7 @@ public final class Catalog {
     }
 
     private static Refusal missing(String name) {
-        return new Refusal("Database \"" + name + "\" does not exist.");
+        return Refusal.notFound("database", name);
     }
 
     public void create(Database database, int limit) {

@@ -8,6 +8,7 @@ import meridian.base.Address;
 import meridian.base.Poll;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
+import meridian.command.Remote;
 import meridian.command.RemoteCommand;
 import meridian.postgres.SqlApi;
 import meridian.postgres.server.Login;
@@ -36,7 +37,7 @@ abstract class DatabaseCommand extends RemoteCommand {
         return status.state() != SqlApi.State.CREATING && status.state() != SqlApi.State.UNAVAILABLE;
     }
 
-    String url(ClusterConnection cluster, String database) {
+    static String url(ClusterConnection cluster, Remote remote, String database) {
         SqlApi.Endpoint endpoint = endpoint(cluster);
         String user = URLEncoder.encode(remote.user().orElse(Login.OPEN.role()), StandardCharsets.UTF_8)
                 .replace("+", "%20");
@@ -46,7 +47,7 @@ abstract class DatabaseCommand extends RemoteCommand {
 
     /** Another server on the port must not get the user's password. */
     static SqlApi.Endpoint endpoint(ClusterConnection cluster) {
-        SqlApi.Endpoint endpoint = SqlApi.ENDPOINT.send(cluster, true);
+        SqlApi.Endpoint endpoint = SqlApi.ENDPOINT.send(cluster);
         if (!endpoint.error().isEmpty()) {
             throw new Failure("The node cannot serve the database. " + endpoint.error());
         }

@@ -2,77 +2,36 @@ package meridian.postgres.command;
 
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Objects;
 import meridian.base.Machine;
-import meridian.cluster.Survival;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Text;
+import meridian.command.Waiting;
 import meridian.component.Formats;
-import meridian.component.application.ApplicationApi;
-import meridian.component.application.PlacementOptions;
+import meridian.component.api.PlacementOptions;
+import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The commands that create, back up, restore and delete a database. */
+/** The commands that back up and restore a database. */
 final class LifecycleCommands {
     private LifecycleCommands() {}
-
-    abstract static class Placed extends DatabaseCommand {
-        @Mixin
-        private final PlacementOptions placement = new PlacementOptions();
-
-        /** The node adds the defaults, which for a copy are those of its source. */
-        SqlApi.Create creation(String database, @Nullable Integer major) {
-            return new SqlApi.Create(
-                    database,
-                    placement.home().orElse(null),
-                    placement.survival().map(Survival::word).orElse(null),
-                    major);
-        }
-
-        void finish(ClusterConnection cluster, String verb, String database) {
-            SqlApi.Status status = await(cluster, database, COPY_TIMEOUT, now -> {
-                if (now.primary().isEmpty()
-                        && now.members().stream()
-                                .anyMatch(member -> !member.error().isEmpty())) {
-                    throw new Failure("Database \"" + database + "\" is " + StatusText.state(now)
-                            + ". It is retried until you delete it.");
-                }
-                return now.state() == SqlApi.State.READY || now.state() == SqlApi.State.DEGRADED;
-            });
-            screen.remark(verb + " database \"" + database + "\": PostgreSQL " + status.major() + " on "
-                    + Formats.list(
-                            status.members().stream().map(SqlApi.Member::node).toList()) + ".");
-            screen.print(url(cluster, database));
-        }
-    }
-
-    @Command(
-            description = "Creates a database, and prints its connection URL.",
-            footer = {"", "Examples:", "  meridian sql create shop --home eu --survive region"})
-    static final class Create extends Placed {
-        @Option(
-                names = "--major",
-                paramLabel = "VERSION",
-                description = "The major version of PostgreSQL (default: the newest that most nodes have).")
-        private @Nullable Integer major;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            ApplicationApi.awaitSites(cluster);
-            SqlApi.CREATE.send(cluster, creation(name, major));
-            finish(cluster, "Created", name);
-        }
-    }
 
     @Command(
             description = "Creates a copy of a database as it was at a point in time.",
             footer = {"", "Examples:", "  meridian sql restore shop --to 2026-03-01T09:30:00Z --as shop2"})
-    static final class Recover extends Placed {
+    static final class Recover extends DatabaseCommand {
+        @Mixin
+        private final PlacementOptions placement = new PlacementOptions();
+
+        @Mixin
+        private final Waiting waiting = new Waiting();
+
         @Option(
                 names = "--to",
                 paramLabel = "TIME",
@@ -96,12 +55,20 @@ final class LifecycleCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            SqlApi.Recover request =
-                    new SqlApi.Recover(name, time == null ? null : instant(time), creation(copy, null));
-            if (!SqlApi.RESTORE.send(new ClusterConnection(cluster.channel(), RESTART_TIMEOUT), request)) {
+            SqlApi.Recover request = new SqlApi.Recover(
+                    name,
+                    time == null ? null : instant(time),
+                    new SqlApi.Create(copy, placement.home(), placement.survive()));
+            if (!SqlApi.RESTORE.send(cluster.waiting(RESTART_TIMEOUT), request)) {
                 screen.remark("The primary could not archive its last commits, so the copy may lack them.");
             }
-            finish(cluster, "Restored", copy);
+            waiting.follow(
+                    () -> new SqlApi.Details(SqlApi.STATUS.send(cluster, copy), List.of(), null),
+                    DatabaseKind.KIND::pending,
+                    COPY_TIMEOUT,
+                    screen);
+            screen.remark((waiting.isSkipped() ? "Restoring" : "Restored") + " database \"" + copy + "\".");
+            screen.print(url(cluster, remote, copy));
         }
     }
 
@@ -109,9 +76,15 @@ final class LifecycleCommands {
             description = "Takes a base backup now.",
             footer = {"", "Examples:", "  meridian sql backup shop"})
     static final class BackUp extends DatabaseCommand {
+        @Mixin
+        private final Waiting waiting = new Waiting();
+
         @Override
         protected void run(ClusterConnection cluster) {
             long request = SqlApi.BACKUP.send(cluster, name);
+            if (waiting.isSkipped()) {
+                return;
+            }
             long start = Machine.ticker().nanos();
             SqlApi.Status status = await(cluster, name, COPY_TIMEOUT, now -> {
                 // An earlier error may be of an earlier attempt.
@@ -123,17 +96,6 @@ final class LifecycleCommands {
             });
             screen.print("Backed up database \"" + name + "\": "
                     + Formats.bytes(Objects.requireNonNull(status.lastBackup()).bytes()) + ".");
-        }
-    }
-
-    @Command(
-            description = "Deletes a database and its backups.",
-            footer = {"", "Examples:", "  meridian sql delete shop2"})
-    static final class Delete extends DatabaseCommand {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            SqlApi.DELETE.send(cluster, name);
-            screen.print("Deleted database \"" + name + "\" and its backups.");
         }
     }
 }

@@ -4,23 +4,21 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import meridian.base.Address;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
-import meridian.command.DurationConverter;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
-import meridian.command.RemoteCommand;
-import meridian.command.Text;
+import meridian.command.Waiting;
 import meridian.component.ClientProtocol;
+import meridian.component.api.ResourceCommands;
+import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,59 +28,42 @@ public final class SqlCommands {
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "sql",
-                "Manages PostgreSQL databases.",
-                () -> List.of(
-                        CommandEntry.of("create", () -> new LifecycleCommands.Create()),
-                        CommandEntry.of("list", () -> new ListAll()),
-                        CommandEntry.of("show", () -> new Show()),
-                        CommandEntry.of("shell", () -> new Psql()),
-                        CommandEntry.of("logs", () -> new Logs()),
-                        CommandEntry.of("set", () -> new Change()),
-                        CommandEntry.of("restart", () -> new Restart()),
-                        CommandEntry.of("switchover", () -> new Switchover()),
-                        CommandEntry.of("backup", () -> new LifecycleCommands.BackUp()),
-                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover()),
-                        CommandEntry.of("delete", () -> new LifecycleCommands.Delete())));
+                        "sql",
+                        "Manages PostgreSQL databases.",
+                        () -> new ResourceCommands<>(DatabaseKind.KIND, "sql", "shop")
+                                .table((items, screen) -> new StatusText(screen)
+                                        .list(items.stream()
+                                                .map(item -> item.observed().status())
+                                                .toList()))
+                                .details((item, screen) -> new StatusText(screen).show(item))
+                                .created((item, screen, cluster, remote) ->
+                                        screen.print(DatabaseCommand.url(cluster, remote, item.name())))
+                                .spelling("parameters", "PARAMETER=VALUE")
+                                .help("It prints the connection URL.")
+                                .examples("create", "--home eu --survive region")
+                                .examples(
+                                        "set",
+                                        "work_mem=16MB max_connections=200",
+                                        "work_mem=",
+                                        "--backup-every 6h --retention 30d")
+                                .with(
+                                        CommandEntry.of("url", () -> new Url()),
+                                        CommandEntry.of("shell", () -> new Psql()),
+                                        ApiCommand.lines("logs", SqlApi.LOGS, "sql logs shop --node n2"),
+                                        CommandEntry.of("restart", () -> new Restart()),
+                                        CommandEntry.of("switchover", () -> new Switchover()),
+                                        CommandEntry.of("backup", () -> new LifecycleCommands.BackUp()),
+                                        CommandEntry.of("restore", () -> new LifecycleCommands.Recover())))
+                .suggestedFor("postgres", "postgresql", "psql", "database", "db");
     }
 
     @Command(
-            description = "Lists the databases.",
-            footer = {"", "Examples:", "  meridian sql list"})
-    private static final class ListAll extends RemoteCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
-
+            description = "Prints a database's connection URL.",
+            footer = {"", "Examples:", "  meridian sql url shop"})
+    private static final class Url extends DatabaseCommand {
         @Override
         protected void run(ClusterConnection cluster) {
-            SqlApi.Status[] all = SqlApi.LIST.send(cluster, true);
-            switch (output) {
-                case json -> screen.json(all);
-                case text -> new StatusText(screen).list(List.of(all));
-            }
-        }
-    }
-
-    @Command(
-            description = "Shows a database's replicas, backups and parameters.",
-            footer = {"", "Examples:", "  meridian sql show shop", "  meridian sql show shop --url"})
-    private static final class Show extends DatabaseCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
-
-        @Option(names = "--url", description = "Print only the connection URL.")
-        private boolean url;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            SqlApi.Details details = SqlApi.SHOW.send(cluster, name);
-            if (url) {
-                screen.print(url(cluster, name));
-            } else if (output == OutputFormat.json) {
-                screen.json(details);
-            } else {
-                new StatusText(screen).show(details);
-            }
+            screen.print(url(cluster, remote, SqlApi.STATUS.send(cluster, name).name()));
         }
     }
 
@@ -143,69 +124,6 @@ public final class SqlCommands {
     }
 
     @Command(
-            description = "Prints the end of a server's log.",
-            footer = {"", "Examples:", "  meridian sql logs shop --node n2"})
-    private static final class Logs extends DatabaseCommand {
-        @Option(names = "--node", paramLabel = "NODE", description = "The replica (default: the primary).")
-        private @Nullable String node;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            Stream.of(SqlApi.LOGS.send(cluster, new SqlApi.OnNode(name, node)))
-                    .map(line -> Text.printable(line.replace('\t', ' ')))
-                    .forEach(screen::print);
-        }
-    }
-
-    @Command(
-            description = "Changes parameters, the home region or the backup schedule.",
-            footer = {
-                "",
-                "Examples:",
-                "  meridian sql set shop work_mem=16MB max_connections=200",
-                "  meridian sql set shop --backup-every 6h --retention 30d"
-            })
-    private static final class Change extends DatabaseCommand {
-        @Parameters(
-                index = "1..*",
-                paramLabel = "PARAMETER=VALUE",
-                description = "A parameter of PostgreSQL. An empty value resets it.")
-        private Map<String, String> parameters = new TreeMap<>();
-
-        @Option(names = "--home", paramLabel = "REGION", description = "Move the primary there.")
-        private @Nullable String home;
-
-        @Option(names = "--backup-every", paramLabel = "DURATION", description = "The interval of base backups.")
-        private @Nullable String interval;
-
-        @Option(
-                names = "--retention",
-                paramLabel = "DURATION",
-                description = "How far back it can be restored. 0d turns backups off, and deletes them.")
-        private @Nullable String retention;
-
-        private static @Nullable Long millis(@Nullable String text) {
-            return text == null
-                    ? null
-                    : DurationConverter.parse(text)
-                            .orElseThrow(() -> new Failure("'" + text + "' is not a duration such as 6h or 7d."))
-                            .toMillis();
-        }
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            if (parameters.isEmpty() && home == null && interval == null && retention == null) {
-                throw new Failure("Name a parameter or an option to set.");
-            }
-            Map<String, String> lowerCase = new TreeMap<>();
-            parameters.forEach((key, value) -> lowerCase.put(key.toLowerCase(Locale.ROOT), value));
-            SqlApi.SET.send(cluster, new SqlApi.Change(name, lowerCase, home, millis(interval), millis(retention)));
-            screen.print("Updated database \"" + name + "\"."
-                    + (parameters.isEmpty() ? "" : " `sql show` lists the parameters that need a restart."));
-        }
-    }
-
-    @Command(
             description = "Restarts the standbys one by one, and then the primary.",
             footer = {"", "Examples:", "  meridian sql restart shop"})
     private static final class Restart extends DatabaseCommand {
@@ -249,12 +167,15 @@ public final class SqlCommands {
                         "Promote it although too many replicas are lost for a failover. Commits that it lacks are discarded.")
         private boolean force;
 
+        @Mixin
+        private final Waiting waiting = new Waiting();
+
         @Override
         protected void run(ClusterConnection cluster) {
-            if (force && node == null) {
-                throw new Failure("Name the surviving replica with --to.");
+            long epoch = SqlApi.SWITCHOVER.send(cluster, new SqlApi.Switchover(name, node, force));
+            if (waiting.isSkipped()) {
+                return;
             }
-            long epoch = (force ? SqlApi.FORCE : SqlApi.SWITCHOVER).send(cluster, new SqlApi.OnNode(name, node));
             SqlApi.Status after =
                     await(cluster, name, RESTART_TIMEOUT, status -> status.timeline() > epoch && commits(status));
             if (node != null && !node.equals(after.primary())) {

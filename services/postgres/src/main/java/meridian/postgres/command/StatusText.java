@@ -2,12 +2,14 @@ package meridian.postgres.command;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import meridian.base.Amount;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.component.Formats;
+import meridian.component.api.Item;
 import meridian.postgres.SqlApi;
 import meridian.postgres.catalog.Backup;
-import meridian.postgres.catalog.Spec;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code sql list} and {@code sql show}. */
@@ -44,7 +46,8 @@ record StatusText(Screen screen) {
                                 state(each))));
     }
 
-    void show(SqlApi.Details details) {
+    void show(Item<SqlApi.Details> item) {
+        SqlApi.Details details = item.observed();
         list(List.of(details.status()));
         screen.print("");
         screen.table(
@@ -60,17 +63,21 @@ record StatusText(Screen screen) {
                                         + (each.error().isEmpty() ? "" : ": " + Text.printable(each.error())))));
         screen.print("");
         screen.print("A commit waits for " + Formats.count(details.status().quorum() - 1L, "standby") + ".");
-        Spec spec = details.spec();
+        long retention = Amount.duration(item.setting("retention")).toMillis();
         screen.print(
-                spec.retentionMillis() == 0
+                retention == 0
                         ? "Backups are off."
-                        : "Backups: every " + Formats.duration(spec.backupIntervalMillis()) + ", kept for "
-                                + Formats.duration(spec.retentionMillis())
+                        : "Backups: every "
+                                + Formats.duration(Amount.duration(item.setting("backup-every"))
+                                        .toMillis()) + ", kept for "
+                                + Formats.duration(retention)
                                 + (details.backups().isEmpty()
                                         ? "; none yet."
                                         : "; restorable from "
                                                 + finished(details.backups().getFirst()) + "."));
-        spec.parameters().forEach((name, value) -> screen.print(name + " = " + Text.printable(value)));
+        Objects.requireNonNull(item.spec())
+                .path("parameters")
+                .forEachEntry((name, value) -> screen.print(Text.printable(name + " = " + value.asText())));
         SqlApi.Contents contents = details.contents();
         if (contents != null) {
             screen.print("Size: " + Formats.bytes(contents.bytes()) + ".");

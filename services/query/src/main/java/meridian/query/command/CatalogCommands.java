@@ -5,23 +5,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.analysis.ResultTable;
 import meridian.command.ApiCall;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.DurationConverter;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.RemoteCommand;
+import meridian.command.Text;
 import meridian.component.Formats;
 import meridian.pipeline.Source;
 import meridian.query.QueryApi;
 import meridian.server.config.Kind;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,10 +32,11 @@ final class CatalogCommands {
                 "view",
                 "Manages views: named queries that can be granted without their sources.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetView()),
-                        list(
-                                "query view",
-                                cluster -> QueryApi.VIEWS.send(cluster, true),
+                        CommandEntry.of("set", () -> new SetView()).alias("create"),
+                        ApiCommand.table(
+                                "list",
+                                QueryApi.VIEWS,
+                                "query view list",
                                 "NAME OWNER COLUMNS QUERY",
                                 view -> List.of(
                                         view.name(),
@@ -50,7 +48,7 @@ final class CatalogCommands {
                                                                 .map(mask -> " (" + Kind.written(mask) + ")")
                                                                 .orElse(""))
                                                 .collect(Collectors.joining(", ")),
-                                        oneLine(view.sql()))),
+                                        Text.oneLine(view.sql()))),
                         delete("query view", "view", QueryApi.DELETE_VIEW)));
     }
 
@@ -59,12 +57,13 @@ final class CatalogCommands {
                 "saved",
                 "Manages the saved queries of the console.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetSaved()),
-                        list(
-                                "query saved",
-                                cluster -> QueryApi.SAVED_QUERIES.send(cluster, true),
+                        CommandEntry.of("set", () -> new SetSaved()).alias("create"),
+                        ApiCommand.table(
+                                "list",
+                                QueryApi.SAVED_QUERIES,
+                                "query saved list",
                                 "NAME CHART QUERY",
-                                query -> List.of(query.name(), Kind.written(query.chart()), oneLine(query.sql()))),
+                                query -> List.of(query.name(), Kind.written(query.chart()), Text.oneLine(query.sql()))),
                         delete("query saved", "saved query", QueryApi.DELETE_QUERY)));
     }
 
@@ -73,60 +72,20 @@ final class CatalogCommands {
                 "dashboard",
                 "Manages the dashboards of the console.",
                 () -> List.of(
-                        CommandEntry.of("set", () -> new SetDashboard()),
-                        list(
-                                "query dashboard",
-                                cluster -> QueryApi.DASHBOARDS.send(cluster, true),
+                        CommandEntry.of("set", () -> new SetDashboard()).alias("create"),
+                        ApiCommand.table(
+                                "list",
+                                QueryApi.DASHBOARDS,
+                                "query dashboard list",
                                 "NAME REFRESH QUERIES",
                                 each -> List.of(
                                         each.name(), each.refreshSeconds() + " s", String.join(", ", each.queries()))),
                         delete("query dashboard", "dashboard", QueryApi.DELETE_DASHBOARD)));
     }
 
-    static String oneLine(String sql) {
-        return sql.strip().replaceAll("\\s+", " ");
-    }
-
-    static <T> CommandEntry list(
-            String group, Function<ClusterConnection, T[]> request, String header, Function<T, List<?>> row) {
-        return entry("list", "Lists those that you may read.", group + " list", () -> new RemoteCommand() {
-            @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-            private OutputFormat output = OutputFormat.text;
-
-            @Override
-            protected void run(ClusterConnection cluster) {
-                switch (output) {
-                    case text ->
-                        screen.table(header, Stream.of(request.apply(cluster)).map(row));
-                    case json -> screen.json(request.apply(cluster));
-                }
-            }
-        });
-    }
-
-    static CommandEntry delete(String group, String noun, ApiCall<String, Boolean> call) {
-        return entry("delete", "Deletes a " + noun + ".", group + " delete sales", () -> new RemoteCommand() {
-            @Parameters(paramLabel = "NAME", description = "Its name.")
-            private String name = "";
-
-            @Override
-            protected void run(ClusterConnection cluster) {
-                call.send(cluster, name);
-                screen.print("Deleted " + noun + " \"" + name + "\".");
-            }
-        });
-    }
-
-    private static CommandEntry entry(
-            String name, String description, String example, Supplier<RemoteCommand> command) {
-        return CommandEntry.of(name, () -> {
-            CommandLine line = new CommandLine(command.get()).setCommandName(name);
-            line.getCommandSpec()
-                    .usageMessage()
-                    .description(description)
-                    .footer("", "Examples:", "  meridian " + example);
-            return line;
-        });
+    private static CommandEntry delete(String group, String noun, ApiCall<String, Boolean> call) {
+        return ApiCommand.change(
+                "delete", call, group + " delete sales", name -> "Deleted " + noun + " \"" + name + "\".");
     }
 
     @Command(

@@ -12,7 +12,6 @@ import java.util.function.Predicate;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.RemoteCommand;
 import meridian.query.QueryApi;
@@ -41,7 +40,7 @@ abstract class JobCommand extends RemoteCommand {
             QueryApi.Status status = call.send(cluster, request);
             String id = status.id();
             started.complete(id);
-            try (ProgressBar progress = screen.progressBar(OutputFormat.text)) {
+            try (ProgressBar progress = screen.progressBar()) {
                 for (; !status.complete() && status.data().isEmpty(); status = QueryApi.POLL.send(cluster, id)) {
                     progress.show(status.stage().percent(), 100, status.stage().name());
                 }

@@ -7,15 +7,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 import meridian.analysis.ModelCard;
 import meridian.analysis.TrainingOptions;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.query.QueryApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -30,14 +32,14 @@ public final class ModelCommands {
                 () -> List.of(
                         CommandEntry.of("train", () -> new Train()),
                         CommandEntry.of("import", () -> new Import()),
-                        CatalogCommands.list(
-                                "model",
-                                cluster -> QueryApi.MODELS.send(cluster, ""),
-                                ModelText.HEADER,
-                                ModelText::row),
-                        CommandEntry.of("show", () -> new Show()),
+                        ApiCommand.table("list", QueryApi.MODELS, "model list", ModelText.HEADER, ModelText::row),
+                        ApiCommand.read(
+                                "show",
+                                QueryApi.MODEL_VERSIONS,
+                                "model show fraud@2",
+                                (all, screen) -> ModelText.print(all[all.length - 1], screen)),
                         CommandEntry.of("compare", () -> new Compare()),
-                        CatalogCommands.delete("model", "model", QueryApi.DELETE_MODEL)));
+                        ApiCommand.delete(QueryApi.DELETE_MODEL, "model delete fraud@1", "model")));
     }
 
     @Command(
@@ -132,41 +134,23 @@ public final class ModelCommands {
     }
 
     @Command(
-            description = "Shows a model's query, metrics, confusion matrix and feature importance.",
-            footer = {"", "Examples:", "  meridian model show fraud@2"})
-    private static final class Show extends RemoteCommand {
-        @Parameters(paramLabel = "NAME", description = "The model, with an optional @VERSION.")
-        private String name = "";
-
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
-
-        @Override
-        protected void run(ClusterConnection cluster) {
-            QueryApi.Model model = Stream.of(QueryApi.MODELS.send(cluster, name))
-                    .reduce((_, newer) -> newer)
-                    .orElseThrow(() -> new Failure("There is no model."));
-            switch (output) {
-                case text -> ModelText.print(model, screen);
-                case json -> screen.json(model);
-            }
-        }
-    }
-
-    @Command(
             description = "Shows the metrics of models and versions side by side.",
             footer = {"", "Examples:", "  meridian model compare fraud", "  meridian model compare fraud@1 risk@4"})
     private static final class Compare extends RemoteCommand {
         @Parameters(arity = "1..*", paramLabel = "NAME", description = "A model for all its versions, or NAME@VERSION.")
         private List<String> names = new ArrayList<>();
 
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         protected void run(ClusterConnection cluster) {
-            screen.table(
+            output.table(
                     ModelText.HEADER,
                     names.stream()
-                            .flatMap(name -> Stream.of(QueryApi.MODELS.send(cluster, name)))
-                            .map(ModelText::row));
+                            .flatMap(name -> Stream.of(QueryApi.MODEL_VERSIONS.send(cluster, name)))
+                            .toList(),
+                    ModelText::row);
         }
     }
 }

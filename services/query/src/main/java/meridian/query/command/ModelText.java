@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.analysis.ModelCard;
 import meridian.command.Screen;
+import meridian.command.Text;
 import meridian.component.Formats;
 import meridian.pipeline.ModelName;
 import meridian.query.QueryApi;
@@ -45,7 +46,7 @@ final class ModelText {
                         "Created",
                         Instant.ofEpochSecond(model.millis() / 1000)
                                 + (model.owner().isEmpty() ? "" : " by " + model.owner())),
-                List.of("Source", CatalogCommands.oneLine(model.source())),
+                List.of("Source", Text.oneLine(model.source())),
                 List.of(
                         "Usage",
                         "score('" + model.name() + "', "

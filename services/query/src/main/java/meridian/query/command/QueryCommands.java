@@ -15,7 +15,7 @@ import meridian.base.Disk;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.command.Text;
@@ -24,6 +24,7 @@ import meridian.query.QueryApi;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -60,7 +61,7 @@ public final class QueryCommands {
         private String text = "";
 
         @Option(
-                names = "--output",
+                names = {"-o", "--output"},
                 paramLabel = "FORMAT",
                 description = "table, csv, json or parquet (default: table, or by the file's name).")
         private Task.@Nullable ResultFormat output;
@@ -163,18 +164,21 @@ public final class QueryCommands {
         @Parameters(paramLabel = "SOURCE", description = "A URL, a view or a query.")
         private String source = "";
 
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         protected void run(ClusterConnection cluster) {
             ColumnProfile[] columns = fetch(
                     cluster,
                     QueryApi.PROFILE,
-                    source.matches("\\w[\\w-]*(://.*)?") ? "FROM '" + source.replace("'", "''") + "'" : sql(source),
+                    new QueryApi.Profile(
+                            source.matches("\\w[\\w-]*(://.*)?")
+                                    ? "FROM '" + source.replace("'", "''") + "'"
+                                    : sql(source)),
                     ColumnProfile[].class);
-            if (output == OutputFormat.json) {
-                screen.json(columns);
+            if (!output.isTable()) {
+                output.print(columns);
                 return;
             }
             screen.print(Formats.count(columns[0].rows(), "row"));
@@ -216,11 +220,13 @@ public final class QueryCommands {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The beginning of their names.")
         private String prefix = "";
 
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         protected void run(ClusterConnection cluster) {
-            Stream.of(QueryApi.SOURCES.send(cluster, prefix))
-                    .map(Text::printable)
-                    .forEach(screen::print);
+            String[] all = QueryApi.SOURCES.send(cluster, new QueryApi.Prefix(prefix));
+            output.print(() -> all, () -> Stream.of(all).map(Text::printable).forEach(screen::print));
         }
     }
 }

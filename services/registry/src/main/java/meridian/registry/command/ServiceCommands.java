@@ -14,7 +14,7 @@ import meridian.base.Address;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.registry.catalog.Health;
@@ -30,15 +30,17 @@ public final class ServiceCommands {
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "service",
-                "Registers and finds services in the registry.",
-                () -> List.of(
-                        CommandEntry.of("list", () -> new ListServices()),
-                        CommandEntry.of("show", () -> new Show()),
-                        CommandEntry.of("register", () -> new Register()),
-                        CommandEntry.of("deregister", () -> new Deregister()),
-                        CommandEntry.of("watch", () -> new Watch()),
-                        CommandEntry.of("run", () -> new RunCommand())));
+                        "service",
+                        "Registers and finds services in the registry.",
+                        () -> List.of(
+                                CommandEntry.of("list", () -> new ListServices()),
+                                CommandEntry.of("show", () -> new Show()),
+                                CommandEntry.of("register", () -> new Register()),
+                                CommandEntry.of("delete", () -> new Deregister())
+                                        .alias("deregister"),
+                                CommandEntry.of("watch", () -> new Watch()),
+                                CommandEntry.of("run", () -> new RunCommand())))
+                .suggestedFor("consul", "registry");
     }
 
     private static String healthPath(String service, String region) {
@@ -80,8 +82,8 @@ public final class ServiceCommands {
             description = "Lists the services, with their healthy instances in each region.",
             footer = {"", "Examples:", "  meridian service list --region eu"})
     private static final class ListServices extends ServiceCommand {
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         int run(RegistryClient client, List<String> regions) {
@@ -102,18 +104,16 @@ public final class ServiceCommands {
                 });
             }
             services.sort(Comparator.comparing(each -> each.path("service").asText()));
-            switch (output) {
-                case json -> screen.json(Json.array().addAll(services));
-                case text ->
-                    screen.table(
+            output.print(
+                    () -> Json.array().addAll(services),
+                    () -> screen.table(
                             "SERVICE REGION HEALTHY TAGS",
                             services.stream()
                                     .map(each -> List.of(
                                             each.path("service").asText(),
                                             each.path("region").asText(),
                                             each.path("healthy") + "/" + each.path("instances"),
-                                            joined(each.path("tags")))));
-            }
+                                            joined(each.path("tags"))))));
             return ExitCode.OK;
         }
     }
@@ -125,8 +125,8 @@ public final class ServiceCommands {
         @Parameters(paramLabel = "NAME", description = "The service's name.")
         private String name = "";
 
-        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         int run(RegistryClient client, List<String> regions) {
@@ -137,8 +137,8 @@ public final class ServiceCommands {
             if (entries.isEmpty()) {
                 throw new Failure("Service \"" + name + "\" has no instances.");
             }
-            if (output == OutputFormat.json) {
-                screen.json(Json.array().addAll(entries));
+            if (!output.isTable()) {
+                output.print(Json.array().addAll(entries));
                 return ExitCode.OK;
             }
             screen.table(
@@ -181,7 +181,7 @@ public final class ServiceCommands {
 
     @Command(
             description = "Deregisters an instance, with its checks.",
-            footer = {"", "Examples:", "  meridian service deregister web web-10.0.0.7-8080"})
+            footer = {"", "Examples:", "  meridian service delete web web-10.0.0.7-8080"})
     private static final class Deregister extends ServiceCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The service's name.")
         private String name = "";

@@ -12,13 +12,12 @@ import meridian.command.BaseCommand;
 import meridian.command.Durations;
 import meridian.command.ExitCode;
 import meridian.command.LocalNodes;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import meridian.time.TimeDetails;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 @Command(
         description = "Shows the synchronisation state and time sources of this machine's nodes.",
@@ -41,8 +40,8 @@ public final class TimeCommand extends BaseCommand implements Callable<Integer> 
     @Mixin
     private final LocalNodes nodes = context.localNodes();
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public Integer call() {
@@ -53,11 +52,7 @@ public final class TimeCommand extends BaseCommand implements Callable<Integer> 
                         status.map(json -> json.at("/components/time/details"))
                                 .filter(details -> !details.isEmpty())
                                 .map(details -> Json.MAPPER.convertValue(details, TimeDetails.class)))));
-        switch (output) {
-            case json ->
-                screen.json(Map.of("nodes", seen.stream().map(Seen::json).toList()));
-            case text -> seen.forEach(this::show);
-        }
+        output.print(() -> Map.of("nodes", seen.stream().map(Seen::json).toList()), () -> seen.forEach(this::show));
         return seen.stream().allMatch(Seen::isWell) ? ExitCode.OK : ExitCode.FAILED;
     }
 

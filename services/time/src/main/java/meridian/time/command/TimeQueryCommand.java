@@ -12,12 +12,13 @@ import meridian.command.BaseCommand;
 import meridian.command.Durations;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.server.Json;
 import meridian.time.TimeConfig;
 import meridian.time.ntp.NtpQuery;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -55,8 +56,8 @@ final class TimeQueryCommand extends BaseCommand implements Callable<Integer> {
             defaultValue = "1000")
     private long timeout;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
-    private OutputFormat output = OutputFormat.text;
+    @Mixin
+    private final Output output = new Output(screen);
 
     @Override
     public Integer call() throws InterruptedException {
@@ -87,13 +88,10 @@ final class TimeQueryCommand extends BaseCommand implements Callable<Integer> {
     }
 
     private void show(NtpQuery.Report report) {
-        switch (output) {
-            case json -> screen.json(json(report));
-            case text -> {
-                screen.table(rows(report.results()));
-                screen.print(conclusion(report));
-            }
-        }
+        output.print(() -> json(report), () -> {
+            screen.table(rows(report.results()));
+            screen.print(conclusion(report));
+        });
     }
 
     static List<List<String>> rows(List<NtpQuery.Result> results) {

@@ -3,15 +3,17 @@ package meridian.zookeeper.command;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
+import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
+import meridian.command.Confirmation;
 import meridian.command.Failure;
-import meridian.command.OutputFormat;
+import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
 import meridian.zookeeper.ZkApi;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -24,16 +26,30 @@ public final class ZkCommands {
 
     public static CommandEntry group() {
         return CommandEntry.group(
-                "zk",
-                "Reads and writes znodes in ZooKeeper.",
-                () -> List.of(
-                        CommandEntry.of("ls", () -> new Children()),
-                        CommandEntry.of("get", () -> new GetData()),
-                        CommandEntry.of("set", () -> new SetData()),
-                        CommandEntry.of("rm", () -> new Remove()),
-                        CommandEntry.of("watch", () -> new Watch()),
-                        CommandEntry.of("servers", () -> new Servers()),
-                        CommandEntry.of("recover", () -> new Recover())));
+                        "zk",
+                        "Reads and writes znodes in ZooKeeper.",
+                        () -> List.of(
+                                CommandEntry.of("list", () -> new Children()).alias("ls"),
+                                CommandEntry.of("get", () -> new GetData()),
+                                CommandEntry.of("set", () -> new SetData()),
+                                CommandEntry.of("delete", () -> new Remove()).alias("rm"),
+                                CommandEntry.of("watch", () -> new Watch()),
+                                ApiCommand.table(
+                                        "servers",
+                                        ZkApi.SERVERS,
+                                        "zk servers",
+                                        "NODE REGION ID VOTES ROLE ZXID ZNODES CONNECTIONS",
+                                        each -> List.of(
+                                                each.node(),
+                                                each.region(),
+                                                each.id(),
+                                                each.voter() ? "yes" : "no",
+                                                each.role(),
+                                                each.zxid(),
+                                                each.znodes(),
+                                                each.connections())),
+                                CommandEntry.of("recover", () -> new Recover())))
+                .suggestedFor("zookeeper");
     }
 
     private abstract static class OnPath extends RemoteCommand {
@@ -41,19 +57,23 @@ public final class ZkCommands {
         String path = "";
 
         ZkApi.Znode execute(ClusterConnection cluster, ZkApi.Verb verb, String data, long seen) {
-            return ZkApi.EXECUTE.send(
-                    new ClusterConnection(cluster.channel(), TIMEOUT), new ZkApi.Operation(verb, path, data, seen));
+            return ZkApi.EXECUTE.send(cluster.waiting(TIMEOUT), new ZkApi.Operation(verb, path, data, seen));
         }
     }
 
     @Command(
             description = "Lists a znode's children.",
-            footer = {"", "Examples:", "  meridian zk ls /"})
+            footer = {"", "Examples:", "  meridian zk list /"})
     private static final class Children extends OnPath {
+        @Mixin
+        private final Output output = new Output(screen);
+
         @Override
         protected void run(ClusterConnection cluster) {
             ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
-            znode.children().stream().map(Text::printable).forEach(screen::print);
+            output.print(
+                    znode::children,
+                    () -> znode.children().stream().map(Text::printable).forEach(screen::print));
             if (znode.childCount() > znode.children().size()) {
                 screen.remark("These are the first of " + znode.childCount() + ".");
             }
@@ -64,19 +84,13 @@ public final class ZkCommands {
             description = "Prints a znode's data as text.",
             footer = {"", "Examples:", "  meridian zk get /shop/color"})
     private static final class GetData extends OnPath {
-        @Option(
-                names = "--output",
-                paramLabel = "FORMAT",
-                description = "text, or json with its version and owner (default: text).")
-        private OutputFormat output = OutputFormat.text;
+        @Mixin
+        private final Output output = new Output(screen);
 
         @Override
         protected void run(ClusterConnection cluster) {
             ZkApi.Znode znode = execute(cluster, ZkApi.Verb.GET, "", 0);
-            switch (output) {
-                case json -> screen.json(znode);
-                case text -> screen.print(Text.printableLines(znode.data()));
-            }
+            output.print(() -> znode, () -> screen.print(Text.printableLines(znode.data())));
         }
     }
 
@@ -96,13 +110,19 @@ public final class ZkCommands {
 
     @Command(
             description = "Deletes a znode.",
-            footer = {"", "Examples:", "  meridian zk rm /shop --recursive"})
+            footer = {"", "Examples:", "  meridian zk delete /shop --recursive --yes"})
     private static final class Remove extends OnPath {
         @Option(names = "--recursive", description = "With its descendants.")
         private boolean recursive;
 
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
         @Override
         protected void run(ClusterConnection cluster) {
+            if (recursive) {
+                confirmation.require(path + " with all its descendants");
+            }
             execute(cluster, recursive ? ZkApi.Verb.DELETE_TREE : ZkApi.Verb.DELETE, "", 0);
             screen.print("Deleted " + path + ".");
         }
@@ -131,27 +151,6 @@ public final class ZkCommands {
                     printed++;
                 }
             }
-        }
-    }
-
-    @Command(
-            description = "Lists the servers of the ensemble.",
-            footer = {"", "Examples:", "  meridian zk servers"})
-    private static final class Servers extends RemoteCommand {
-        @Override
-        protected void run(ClusterConnection cluster) {
-            screen.table(
-                    "NODE REGION ID VOTES ROLE ZXID ZNODES CONNECTIONS",
-                    Stream.of(ZkApi.SERVERS.send(cluster, true))
-                            .map(each -> List.of(
-                                    each.node(),
-                                    each.region(),
-                                    each.id(),
-                                    each.voter() ? "yes" : "no",
-                                    each.role(),
-                                    each.zxid(),
-                                    each.znodes(),
-                                    each.connections())));
         }
     }
 

@@ -208,7 +208,7 @@ public final class QueryCommand implements Callable<Integer> {
         String query(String sql) throws IOException, InterruptedException {
             JsonNode status = post("run", Map.of("sql", sql, "format", "TABLE", "rowsMax", 1000));
             while (!status.path("complete").asBoolean()) {
-                status = post("poll", status.path("id"));
+                status = post(status.path("id").asText() + "/poll", Map.of());
             }
             return JSON.readTree(status.path("data").binaryValue())
                     .path("rows")
@@ -219,7 +219,7 @@ public final class QueryCommand implements Callable<Integer> {
         }
 
         private JsonNode post(String call, Object body) throws IOException, InterruptedException {
-            return JSON.readTree(send(HttpRequest.newBuilder(URI.create("http://" + admin + "/api/query/" + call))
+            return JSON.readTree(send(HttpRequest.newBuilder(URI.create("http://" + admin + "/api/v1/queries/" + call))
                     .headers("Content-Type", "application/json", "X-Meridian-Console", "1")
                     .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))));
         }

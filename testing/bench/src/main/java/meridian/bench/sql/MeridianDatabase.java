@@ -29,7 +29,7 @@ final class MeridianDatabase extends DatabaseCluster {
     }
 
     void delete(String name) {
-        meridian("sql delete " + name);
+        meridian("sql delete --yes " + name);
     }
 
     /** From 0. */

@@ -2,42 +2,24 @@ package meridian.chaos.attack;
 
 import static meridian.chaos.attack.Attacker.RESOURCE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import meridian.autoscale.ScaleApi;
-import meridian.backup.BackupApi;
 import meridian.chaos.base.ChaosFailure;
 import meridian.command.ApiCall;
-import meridian.component.application.ApplicationApi;
 import meridian.flow.FlowApi;
-import meridian.messaging.MessagingApi;
-import meridian.postgres.SqlApi;
-import meridian.query.QueryApi;
 import meridian.server.Json;
 import meridian.zookeeper.ZkApi;
 
 /** The attacks that get further with a small grant than without one. */
 final class GrantAttacks {
-    private static final List<Class<?>> APIS = List.of(
-            ApplicationApi.class,
-            BackupApi.class,
-            FlowApi.class,
-            MessagingApi.class,
-            QueryApi.class,
-            ScaleApi.class,
-            SqlApi.class,
-            ZkApi.class);
 
     /** A YAML file of 64 KB whose paths take hundreds of megabytes. */
     private static final String LONG_PATHS =
@@ -49,49 +31,40 @@ final class GrantAttacks {
     private GrantAttacks() {}
 
     static void operations(Target target) {
+        JsonNode api = target.api();
         for (Attacker attacker : target.attackers()) {
-            for (ApiCall<?, ?> call : calls()) {
-                TEXTS.stream()
-                        .map(text -> body(call, text))
-                        .distinct()
-                        .forEach(body -> target.run(attacker.token(), call, body));
-            }
-            concurrently(24, () -> target.run(attacker.token(), FlowApi.CHECK, MANY_VALUES));
+            api.path("paths")
+                    .forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> {
+                        String route = method.toUpperCase(Locale.ROOT) + " " + path.substring(ApiCall.PREFIX.length());
+                        JsonNode schema = api.at(operation
+                                .at("/requestBody/content/application~1json/schema/$ref")
+                                .asText("#/none")
+                                .substring(1));
+                        TEXTS.stream()
+                                .map(text -> body(schema, text))
+                                .distinct()
+                                .forEach(body -> target.run(attacker.token(), route, body));
+                    }));
+            concurrently(24, () -> target.run(attacker.token(), FlowApi.CHECK.route(), MANY_VALUES));
         }
     }
 
-    private static List<ApiCall<?, ?>> calls() {
-        List<ApiCall<?, ?>> calls = new ArrayList<>();
-        for (Field field :
-                APIS.stream().flatMap(api -> Stream.of(api.getFields())).toList()) {
-            try {
-                if (field.get(null) instanceof ApiCall<?, ?> call) {
-                    calls.add(call);
-                }
-            } catch (IllegalAccessException e) {
-                throw new ChaosFailure(field + " cannot be read.", e);
-            }
-        }
-        return calls;
-    }
-
-    /** Returns a request for the attacker's own resource that has the text in all other strings, and lacks all other fields. */
-    private static String body(ApiCall<?, ?> call, String text) {
-        if (!call.request().isRecord()) {
-            return call.request() == String.class ? TextNode.valueOf(text).toString() : "true";
-        }
+    /** Returns a request that has the text in all its strings, 1 in its numbers, and lacks all other fields. */
+    private static String body(JsonNode schema, String text) {
         ObjectNode body = Json.object();
-        for (RecordComponent field : call.request().getRecordComponents()) {
-            if (field.getType() == String.class) {
-                body.put(field.getName(), field.getName().equals("name") ? RESOURCE : text);
+        schema.path("properties").forEachEntry((name, field) -> {
+            if (field.path("type").asText().equals("string")) {
+                body.put(name, field.has("enum") ? field.at("/enum/0").asText() : text);
+            } else if (field.path("type").asText().equals("integer")) {
+                body.put(name, 1);
             }
-        }
+        });
         return body.toString();
     }
 
     static void waitingOperations(Target target) {
         String watch = "{\"verb\":\"WATCH\",\"path\":\"/" + RESOURCE + "\",\"seen\":-1}";
-        concurrently(70, () -> target.run(target.reader().token(), ZkApi.EXECUTE, watch));
+        concurrently(70, () -> target.run(target.reader().token(), ZkApi.EXECUTE.route(), watch));
     }
 
     /** Small requests that copy, return or delete far more than a node's heap. */

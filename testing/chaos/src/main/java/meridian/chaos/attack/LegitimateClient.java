@@ -15,7 +15,6 @@ import meridian.base.Ticker;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Threads;
 import meridian.chaos.load.Endpoint;
-import meridian.flow.FlowApi;
 import meridian.s3.ObjectName;
 import meridian.zookeeper.ZkApi;
 import org.apache.kafka.clients.admin.Admin;
@@ -60,7 +59,7 @@ public final class LegitimateClient implements AutoCloseable {
                 HTTP_OK);
         producer = new KafkaProducer<>(kafka(node, token), new StringSerializer(), new StringSerializer());
         begin(Use.KAFKA, this::produce);
-        begin(Use.OPERATIONS, () -> node.run(token, FlowApi.LIST, "true"));
+        begin(Use.OPERATIONS, () -> node.run(token, "GET pipelines", ""));
     }
 
     private static String put(Target node, String token, ObjectName name) {
@@ -101,7 +100,7 @@ public final class LegitimateClient implements AutoCloseable {
         return Stream.of(BUCKET, Attacker.RESOURCE)
                         .allMatch(bucket -> send(node.s3(), put(node, token, new ObjectName(bucket, "")))
                                 .matches("(?s)HTTP/1.1 (200|409).*"))
-                && node.run(token, ZkApi.EXECUTE, "{\"verb\":\"GET\",\"path\":\"/\"}");
+                && node.run(token, ZkApi.EXECUTE.route(), "{\"verb\":\"GET\",\"path\":\"/\",\"seen\":0}");
     }
 
     public enum Use {

@@ -1,16 +1,19 @@
 package meridian.chaos.attack;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Channel;
-import io.grpc.StatusRuntimeException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Optional;
 import meridian.base.Address;
+import meridian.base.Bytes;
 import meridian.chaos.NodeLayout;
 import meridian.command.ApiCall;
-import meridian.command.ClusterConnection;
-import meridian.protocol.OperationsGrpc;
-import meridian.protocol.RunRequest;
+import meridian.command.ApiClient;
+import meridian.server.HttpCall;
+import meridian.server.Json;
 
 /**
  * A node as attackers see it.
@@ -35,20 +38,27 @@ public record Target(NodeLayout place, Address gateway, long pid, Channel channe
         return attackers.get(2);
     }
 
-    /** Runs an operation with any request, and returns whether it has succeeded. */
-    boolean run(String token, ApiCall<?, ?> call, String json) {
+    /** Sends any request to the administration API, and returns whether it has succeeded. */
+    boolean run(String token, String route, String json) {
+        String[] parts = route.replace(ApiCall.NAME, Attacker.RESOURCE).split(" ", 2);
+        HttpCall call = new HttpCall(parts[0], "http://" + client() + ApiCall.PREFIX + parts[1], TIMEOUT)
+                .bearer(Optional.of(token));
         try {
-            OperationsGrpc.newBlockingStub(
-                            new ClusterConnection(channel, TIMEOUT).with(token).channel())
-                    .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                    .run(RunRequest.newBuilder()
-                            .setName(call.operation())
-                            .setJson(json)
-                            .build());
-            return true;
-        } catch (StatusRuntimeException _) {
+            HttpCall.Response response = (parts[0].equals("GET")
+                            ? call
+                            : call.body("application/json", Bytes.utf8(json).array()))
+                    .open(Optional.empty());
+            response.bytes();
+            return response.isSuccess();
+        } catch (IOException _) {
             return false;
         }
+    }
+
+    /** Returns the node's OpenAPI document. */
+    JsonNode api() {
+        return new ApiClient(client().toString(), Optional.empty(), Optional.of(guest().token()))
+                .send("GET", "openapi.json", Json.object(), Map.of(), TIMEOUT);
     }
 
     Address client() {

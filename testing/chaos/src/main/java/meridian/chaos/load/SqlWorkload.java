@@ -1,14 +1,16 @@
 package meridian.chaos.load;
 
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import meridian.chaos.base.Threads;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
+import meridian.component.api.ResourceClient;
+import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
 import meridian.testkit.Await;
 
@@ -54,11 +56,12 @@ final class SqlWorkload implements Workload {
         Await.until("all replicas of the database", READY_MAX, () -> {
             try (StoreClient node = new StoreClient(stage.endpoints().getFirst())) {
                 ClusterConnection cluster = new ClusterConnection(node.channel(), Duration.ofSeconds(10));
-                if (SqlApi.LIST.send(cluster, true).length == 0) {
-                    SqlApi.CREATE.send(cluster, new SqlApi.Create(DATABASE, null, null, null));
+                ResourceClient<SqlApi.Details> databases = new ResourceClient<>(DatabaseKind.KIND, cluster);
+                if (databases.list("", 1).isEmpty()) {
+                    databases.create(DATABASE, Map.of(), false);
                 }
                 return SqlApi.STATUS.send(cluster, DATABASE).state() == SqlApi.State.READY;
-            } catch (StatusRuntimeException | Failure _) {
+            } catch (Failure _) {
                 return false;
             }
         });

@@ -18,9 +18,11 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
+import meridian.autoscale.TargetKind;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.base.Threads;
@@ -30,9 +32,9 @@ import meridian.chaos.load.Finding;
 import meridian.chaos.load.StoreClient;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.WorkloadContext;
-import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.HttpJson;
+import meridian.component.api.ResourceClient;
 import meridian.server.Json;
 import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
@@ -120,19 +122,21 @@ public final class AutoscaleWorkload implements Workload {
                 repeat(() -> probe(node));
             }
         }
-        send(ScaleApi.APPLY, POLICY + "name: machines\nwebhook: {endpoint: chaos}");
-        send(
-                ScaleApi.APPLY,
-                POLICY + "name: workers\nprocess: {health: none, command: [sh, -c, 'sleep " + marker + " & wait']}");
+        apply(POLICY + "name: machines\nwebhook: {endpoint: chaos}");
+        apply(POLICY + "name: workers\nprocess: {health: none, command: [sh, -c, 'sleep " + marker + " & wait']}");
         Await.until(
                 "the first instances run", TIMEOUT, () -> census().instances().size() >= AutoscaleChecker.MIN);
         repeat(() -> censuses.add(census()));
     }
 
-    private void send(ApiCall<String, ?> call, String request) {
+    private void apply(String file) {
+        send(cluster -> ScaleApi.APPLY.send(cluster, new ScaleApi.File(file, null, null)));
+    }
+
+    private void send(Consumer<ClusterConnection> request) {
         Endpoint node = stage.endpoints().getFirst();
         try (StoreClient client = new StoreClient(node)) {
-            call.send(new ClusterConnection(client.channel(), TIMEOUT).with(node.ownerSecret()), request);
+            request.accept(new ClusterConnection(client.channel(), TIMEOUT).with(node.ownerSecret()));
         }
     }
 
@@ -208,7 +212,8 @@ public final class AutoscaleWorkload implements Workload {
     public List<Finding> verify(FinalState truth) {
         List<Finding> findings =
                 new ArrayList<>(new AutoscaleChecker(nodes, List.copyOf(censuses), List.copyOf(calls)).check());
-        List.of("machines", "workers").forEach(target -> send(ScaleApi.DELETE, target));
+        List.of("machines", "workers")
+                .forEach(target -> send(cluster -> new ResourceClient<>(TargetKind.KIND, cluster).delete(target)));
         findings.add(Finding.of(
                 "no process outlives its target",
                 () -> Await.until(

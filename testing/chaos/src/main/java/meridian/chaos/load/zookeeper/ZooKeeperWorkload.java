@@ -88,7 +88,7 @@ public final class ZooKeeperWorkload implements Workload {
     public void awaitReplicas() {
         read("/");
         Await.until("all of ZooKeeper's servers", READY_MAX, () -> {
-            List<ZkApi.ServerStatus> serving = ask(cluster -> ZkApi.SERVERS.send(cluster, true)).stream()
+            List<ZkApi.ServerStatus> serving = ask(cluster -> ZkApi.SERVERS.send(cluster)).stream()
                     .flatMap(Stream::of)
                     .filter(each -> each.role().matches(each.voter() ? "leader|follower" : "observer"))
                     .toList();

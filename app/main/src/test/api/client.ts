@@ -1,0 +1,87 @@
+// Creates, lists and deletes each kind of resource, with a client that OpenAPI Generator has made from docs/openapi.json.
+import * as api from "./generated";
+
+const configuration = new api.Configuration({ basePath: process.env.API, accessToken: process.env.MERIDIAN_TOKEN });
+
+interface Kind<Spec> {
+  put(name: string, spec: Spec): Promise<{ name: string }>;
+  list(): Promise<{ items: { name: string }[] }>;
+  remove(name: string): Promise<unknown>;
+}
+
+const created: [string, string, Kind<any>][] = [];
+
+async function isListed(kind: Kind<any>, name: string): Promise<boolean> {
+  return (await kind.list()).items.some((item) => item.name === name);
+}
+
+async function create<Spec>(plural: string, name: string, spec: Spec, kind: Kind<Spec>): Promise<void> {
+  await kind.put(name, spec);
+  if (!(await isListed(kind, name))) throw new Error(`${plural}/${name} is not listed`);
+  created.push([plural, name, kind]);
+  console.log(`created ${plural}/${name}`);
+}
+
+/** The generator names the methods after the operations, and the body after its schema. */
+function kindOf<Spec>(client: any, operations: string, schema: string): Kind<Spec> {
+  return {
+    put: (name, spec) => client[`${operations}Set`]({ name, [schema]: spec, ifNoneMatch: "*" }),
+    list: () => client[`${operations}List`](),
+    remove: (name) => client[`${operations}Delete`]({ name }),
+  };
+}
+
+async function main(): Promise<void> {
+  await create<api.SpaceSpec>("spaces", "stock", { survive: "region", readLeases: true }, kindOf(new api.SpacesApi(configuration), "spaces", "spaceSpec"));
+  for (const name of ["orders", "copies"]) {
+    await create<api.TopicSpec>("topics", name, { partitions: 3 }, kindOf(new api.TopicsApi(configuration), "topics", "topicSpec"));
+  }
+  await create<api.QueueSpec>("queues", "jobs", {}, kindOf(new api.QueuesApi(configuration), "queues", "queueSpec"));
+  await create<api.ChangeFeedSpec>(
+    "change-feeds",
+    "copies@stock",
+    { fromKeys: "item/" },
+    kindOf(new api.ChangeFeedsApi(configuration), "changeFeeds", "changeFeedSpec"),
+  );
+  await create<api.BucketSpec>("buckets", "photos", { versioning: true }, kindOf(new api.BucketsApi(configuration), "buckets", "bucketSpec"));
+  await create<api.BridgeSpec>(
+    "bridges",
+    "history",
+    { subject: "orders.>", toTopic: "orders" },
+    kindOf(new api.BridgesApi(configuration), "bridges", "bridgeSpec"),
+  );
+  await create<api.DatabaseSpec>(
+    "databases",
+    "shop",
+    { parameters: { work_mem: "16MB" } },
+    kindOf(new api.DatabasesApi(configuration), "databases", "databaseSpec"),
+  );
+  await create<api.PipelineSpec>(
+    "pipelines",
+    "copy",
+    { sources: { orders: { topic: "orders", columns: { id: "string" } } }, sinks: { result: { from: "orders", topic: "copies" } } },
+    kindOf(new api.PipelinesApi(configuration), "pipelines", "pipelineSpec"),
+  );
+  await create<api.RouteSetSpec>(
+    "routes",
+    "site",
+    { listeners: { site: { address: "127.0.0.1:8080" } }, routes: [{ answer: { status: 200 } }] },
+    kindOf(new api.RoutesApi(configuration), "routes", "routeSetSpec"),
+  );
+  await create<api.TargetSpec>(
+    "targets",
+    "idle",
+    { min: 1, max: 1, process: { command: ["sleep", "600"], health: "none" } },
+    kindOf(new api.TargetsApi(configuration), "targets", "targetSpec"),
+  );
+  for (const [plural, name, kind] of created.reverse()) {
+    await kind.remove(name);
+    if (await isListed(kind, name)) throw new Error(`${plural}/${name} is still listed`);
+    console.log(`deleted ${plural}/${name}`);
+  }
+}
+
+main().catch(async (error) => {
+  console.error(error instanceof api.ResponseError ? await error.response.text() : error);
+  process.exit(1);
+});

@@ -1,0 +1,293 @@
+package meridian.main;
+
+import static meridian.testkit.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.base.Bytes;
+import meridian.command.ApiCall;
+import meridian.server.HttpCall;
+import meridian.server.Json;
+import meridian.server.Tasks;
+import meridian.terminal.ClusterCommands;
+import meridian.terminal.Terminal;
+import meridian.testcluster.Http;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.yaml.snakeyaml.Yaml;
+
+/** The administration API of one node with all components and access control. The user anna has a role without grants. */
+@Tag("node")
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ApiTest {
+    private static final Path DOCUMENT = Path.of("../../docs/openapi.json");
+    private static final String SECRET = "hush";
+
+    @AutoClose
+    private final TestCluster cluster =
+            TestCluster.inRegions("eu").with(Components.ALL).start();
+
+    private final ClusterCommands commands = new ClusterCommands(cluster);
+    private String root = "";
+    private String anna = "";
+
+    @BeforeAll
+    void createResourcesWithSecretNames() {
+        commands.pipe("""
+                name: hush-shop
+                home: eu
+                survive: none
+                spaces: {hush-space: }
+                buckets: {hush-bucket: }
+                gateway: {listeners: {site: {address: "127.0.0.1:0"}}, routes: [{answer: {status: 200}}]}
+                """, "apply", "-f", "-");
+        commands.done("query saved set hush-query select");
+        commands.enableAccessControl();
+        root = commands.done("token create --user root").strip();
+        anna = commands.done("token create --user anna").strip();
+    }
+
+    private record Response(int status, JsonNode body) {}
+
+    /** @param headers names and values, alternating */
+    private Response send(String token, String route, String body, String... headers) {
+        String[] parts = route.split(" ", 2);
+        HttpCall call = new HttpCall(
+                        parts[0],
+                        "http://127.0.0.1:" + cluster.port(0, "client") + ApiCall.PREFIX + parts[1],
+                        Duration.ofMinutes(1))
+                .bearer(Optional.of(token).filter(text -> !text.isEmpty()));
+        for (int i = 0; i < headers.length; i += 2) {
+            call.header(headers[i], headers[i + 1]);
+        }
+        try {
+            byte[] json = Bytes.utf8(body.replace('\'', '"')).array();
+            HttpCall.Response response =
+                    (parts[0].equals("GET") ? call : call.body("application/json", json)).open(Optional.empty());
+            return new Response(response.status(), Json.read(response.bytes()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns all routes of the node, with this name in their paths. */
+    private List<String> routes(String name) {
+        List<String> routes = new ArrayList<>();
+        send(root, "GET openapi.json", "")
+                .body
+                .path("paths")
+                .forEachEntry((path, methods) -> methods.fieldNames()
+                        .forEachRemaining(method -> routes.add(method.toUpperCase(Locale.ROOT) + " "
+                                + path.substring(ApiCall.PREFIX.length()).replace(ApiCall.NAME, name))));
+        assertThat(routes).hasSizeGreaterThan(90);
+        return routes;
+    }
+
+    @Test
+    void the_committed_document_is_the_one_that_the_node_serves() throws IOException {
+        JsonNode served = send(root, "GET openapi.json", "").body;
+        if (Boolean.getBoolean("meridian.update")) {
+            Files.writeString(DOCUMENT, served.toPrettyString().replace("\" : ", "\": ") + "\n");
+        }
+
+        assertThat(served.equals(Json.read(Files.readString(DOCUMENT))))
+                .as("run ./meridian test ApiTest -Dmeridian.update=true, and commit the result")
+                .isTrue();
+        assertThat(served.findValuesAsText("operationId")).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void every_endpoint_needs_a_login() {
+        assertThat(routes("hush-space")).allSatisfy(route -> {
+            assertThat(send("", route, "{}").status).as(route).isEqualTo(401);
+            assertThat(send("wrong", route, "{}").status).as(route).isEqualTo(401);
+        });
+    }
+
+    @Test
+    void a_user_without_grants_sees_no_names_and_changes_nothing() {
+        assertThat(routes("x")).allSatisfy(route -> {
+            Response response = send(anna, route, "{}");
+            assertThat(response.body.toString()).as(route).doesNotContain(SECRET);
+            // A user has no job to poll or to cancel.
+            if (!route.startsWith("GET") && !route.startsWith("POST queries/x/")) {
+                assertThat(response.status).as(route).isEqualTo(403);
+            }
+        });
+        assertThat(Http.get(cluster.port(0, "metrics"), "/status").body())
+                .contains("spaces")
+                .doesNotContain(SECRET);
+        assertThat(send(root, "GET spaces", "").body.toString()).contains(SECRET);
+    }
+
+    @Test
+    void a_refusal_does_not_tell_whether_the_resource_exists() {
+        assertThat(List.of("spaces/hush-space", "buckets/hush-bucket", "routes/hush-shop"))
+                .allSatisfy(path -> {
+                    assertThat(send(anna, "GET " + path, "").status).isEqualTo(403);
+                    assertThat(send(anna, "GET " + path + "2", "").status).isEqualTo(403);
+                });
+    }
+
+    @Test
+    void every_list_needs_a_login_hides_names_and_has_three_formats() throws IOException {
+        // These read files or znodes, or are clients of other protocols.
+        Set<String> others = Set.of("context", "backup", "zk", "files", "service");
+        List<String> lists = MainTest.commands(new Terminal(Components.ALL).commandLine(cluster.home())).stream()
+                .filter(command -> command.getCommandName().equals("list")
+                        && !others.contains(command.getParent().getCommandName()))
+                .map(command -> command.getCommandSpec().qualifiedName().replaceFirst("meridian ", ""))
+                .toList();
+
+        assertThat(lists).hasSizeGreaterThan(20);
+        for (String list : lists) {
+            assertThat(commands.fails(list)).as(list).contains("log in with --user");
+            assertThat(commands.run(list + " --user anna")).as(list).doesNotContain(SECRET);
+            // For root, these two would start Kafka.
+            String line = list + " --user " + (list.matches("kafka (topic|queue) list") ? "anna" : "root");
+            JsonNode json = Json.read(commands.done(line + " -o json"));
+            assertThat(json.isContainerNode()).as(list).isTrue();
+            assertThat(Json.tree(new Yaml().<Object>load(commands.done(line + " -o yaml")))
+                            .size())
+                    .as(list)
+                    .isEqualTo(json.size());
+        }
+    }
+
+    @Test
+    void a_change_can_require_the_version_that_it_has_read() {
+        String first = send(root, "PUT buckets/versions", "{}", "If-None-Match", "*")
+                .body
+                .path("version")
+                .asText();
+
+        assertThat(send(root, "PUT buckets/versions", "{}", "If-None-Match", "*")
+                        .body
+                        .path("code")
+                        .asText())
+                .isEqualTo("ALREADY_EXISTS");
+        assertThat(send(root, "PUT buckets/versions", "{'quota-mib': 5}", "If-Match", first)
+                        .body
+                        .at("/spec/quota-mib")
+                        .intValue())
+                .isEqualTo(5);
+        assertThat(send(root, "PUT buckets/versions", "{}", "If-Match", first)
+                        .body
+                        .path("code")
+                        .asText())
+                .isEqualTo("CHANGED");
+        assertThat(send(root, "DELETE buckets/versions", "{}", "If-Match", first).status)
+                .isEqualTo(412);
+        assertThat(commands.done("audit --user root")).containsPattern("root .*Buckets/create .*versions");
+    }
+
+    @Test
+    void of_concurrent_changes_from_one_version_only_one_succeeds() {
+        String version =
+                send(root, "PUT buckets/race", "{}").body.path("version").asText();
+
+        List<CompletableFuture<Response>> changes = IntStream.rangeClosed(1, 8)
+                .mapToObj(quota -> Tasks.supply(
+                        () -> send(root, "PUT buckets/race", "{'quota-mib': " + quota + "}", "If-Match", version)))
+                .toList();
+
+        assertThat(changes.stream().map(change -> change.join().status))
+                .containsOnlyOnce(200)
+                .containsOnly(200, 412);
+    }
+
+    @Test
+    void a_dry_run_creates_nothing() {
+        assertThat(send(root, "PUT spaces/dry?dry-run", "{'read-leases': true}")
+                        .body
+                        .at("/spec/read-leases")
+                        .booleanValue())
+                .isTrue();
+
+        assertThat(send(root, "GET spaces/dry", "").body.path("message").asText())
+                .isEqualTo("Space \"dry\" does not exist.");
+    }
+
+    @Test
+    void an_error_has_a_code_and_the_paths_of_its_fields() {
+        Response response = send(root, "PUT spaces/wrong", "{'port': 'high', 'colour': 'red'}");
+
+        assertThat(response.status).isEqualTo(400);
+        assertThat(response.body.path("code").asText()).isEqualTo("INVALID");
+        assertThat(response.body.findValuesAsText("path")).containsExactlyInAnyOrder("port", "colour");
+        assertThat(send(root, "PUT spaces/hush-space", "{'kind': 'paxos'}").body.findValuesAsText("path"))
+                .containsExactly("kind");
+    }
+
+    @Test
+    void lists_are_paged() {
+        List.of("page-a", "page-b", "page-c").forEach(name -> send(root, "PUT buckets/" + name, "{}"));
+
+        JsonNode first = send(root, "GET buckets?limit=2&after=page-", "").body;
+        JsonNode second =
+                send(root, "GET buckets?limit=1&after=" + first.path("next").asText(), "").body;
+
+        assertThat(first.findValuesAsText("name")).containsExactly("page-a", "page-b");
+        assertThat(second.findValuesAsText("name")).containsExactly("page-c");
+    }
+
+    @Test
+    void runs_of_apply_continue_without_their_clients_and_do_not_interleave() {
+        List<CompletableFuture<Response>> runs = IntStream.rangeClosed(1, 3)
+                .mapToObj(quota -> Json.object()
+                        .put(
+                                "text",
+                                IntStream.range(0, 10)
+                                        .mapToObj(i -> "turn-" + i + ": {quota-mib: " + quota + "}")
+                                        .collect(Collectors.joining(
+                                                ", ", "{name: turns, home: eu, survive: none, buckets: {", "}}"))))
+                .map(request -> Tasks.supply(() -> send(root, "POST applications/apply", request.toString())))
+                .toList();
+
+        // Each run was planned after the one before it had ended, so only the first one creates.
+        assertThat(runs.stream().map(run -> run.join().body.toString()))
+                .filteredOn(steps -> steps.contains("Created"))
+                .hasSize(1);
+        await(
+                "all runs to succeed",
+                () -> send(root, "GET applications/turns/runs", "").body.findValuesAsText("state"),
+                List.of("SUCCEEDED", "SUCCEEDED", "SUCCEEDED")::equals);
+        assertThat(Set.copyOf(
+                        send(root, "GET buckets?limit=10&after=turn-", "").body.findValuesAsText("quota-mib")))
+                .hasSize(1);
+    }
+
+    @Test
+    void a_page_whose_name_points_to_this_machine_is_refused() throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0, "client"))) {
+            socket.getOutputStream()
+                    .write(Bytes.utf8("GET /api/v1/spaces HTTP/1.1\r\nHost: example.org\r\nAuthorization: Bearer "
+                                    + root + "\r\nConnection: close\r\n\r\n")
+                            .array());
+
+            assertThat(Bytes.wrap(socket.getInputStream().readAllBytes()).toUtf8())
+                    .startsWith("HTTP/1.1 403");
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package meridian.component.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.access.AccessProblem;
+import meridian.access.Caller;
+import meridian.command.ApiCall;
+import meridian.command.ApiError;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
+import meridian.component.NodeContext;
+import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
+import meridian.server.Json;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.server.config.InvalidConfigException;
+import meridian.store.NotPermitted;
+
+/**
+ * The administration API of one node: JSON over HTTP, below {@code /api/v1/} on the client port and on the admin port. Components add
+ * their resources and their other {@link Endpoints} when they start.
+ *
+ * <p>Each request needs a login, runs on its own thread, and is charged to its caller (see {@link CallQuotas}). Its body is parsed only
+ * after a first check of the caller's permissions.
+ */
+public final class Api {
+    public static final ApiCall<ApiCall.None, String> CURRENT_USER = ApiCall.of(
+            "GET session/user", "Returns the name of your user; empty while access control is off.", String.class);
+
+    private static final int NAME_LENGTH_MAX = 512;
+
+    private final NodeContext node;
+    private final CallQuotas quotas;
+    private final ClusterLocks locks;
+    private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
+    private final Map<String, ResourceHandler<?, ?>> resources = new ConcurrentSkipListMap<>();
+    private final Map<String, ApiCall<?, ?>> calls = new ConcurrentSkipListMap<>();
+
+    /** Returns the body of the response. */
+    interface Handler {
+        /** @param name from the path; empty if the route has none */
+        Object handle(Request request, String name, AdminRequest http) throws InterruptedException, ExecutionException;
+    }
+
+    private record Route(String route, Pattern pattern, Handler handler) {}
+
+    /** @param bytesMax the memory for the requests of all users; root has as much again */
+    public Api(NodeContext node, ClusterLocks locks, long bytesMax) {
+        this.node = node;
+        this.locks = locks;
+        this.quotas = new CallQuotas(bytesMax);
+        forAllUsers().local(CURRENT_USER, (request, _) -> request.owner());
+        forAllUsers()
+                .local(
+                        ApiCall.of("GET openapi.json", "Returns the OpenAPI document of this node.", JsonNode.class),
+                        (_, _) -> new OpenApi(resources.values().stream().map(ResourceHandler::kind), calls.values())
+                                .document());
+    }
+
+    /** Returns the registry for endpoints that only root may call. */
+    public Endpoints forRoot() {
+        return new Endpoints(this, node, Denials::ofRoot, true);
+    }
+
+    /** Returns the registry for endpoints that any user may call. Their handlers return only what the user may see. */
+    public Endpoints forAllUsers() {
+        return new Endpoints(this, node, _ -> Optional.empty(), true);
+    }
+
+    /** Returns the registry for endpoints whose handlers check permissions of this kind. Users without any can send no more than a name. */
+    public Endpoints forUsersOf(String kind) {
+        String denial = "Permission denied: a role must grant a permission with `--on " + kind + "`.";
+        return new Endpoints(this, node, user -> Optional.of(denial).filter(_ -> !user.hasAny(kind)), false);
+    }
+
+    /** Returns such a registry for a component that works on the resources of the others. */
+    public Endpoints forUsersWithGrants() {
+        String denial = "Permission denied: your roles grant nothing.";
+        return new Endpoints(this, node, user -> Optional.of(denial).filter(_ -> !user.hasAnyPermission()), false);
+    }
+
+    /** Serves the five endpoints of a kind of resource, and its section of application files. */
+    public <S, T> void serve(Resource<S, T> resource) {
+        ResourceHandler<S, T> handler = handlerOf(resource);
+        String all = resource.kind().plural();
+        resources.put(all, handler);
+        add("GET " + all, (request, _, http) -> handler.list(request, http));
+        add("GET " + all + "/" + ApiCall.NAME, (request, name, _) -> handler.get(request, name));
+        add("PUT " + all + "/" + ApiCall.NAME, handler::put);
+        add("DELETE " + all + "/" + ApiCall.NAME, handler::delete);
+    }
+
+    /** Returns a handler that has no endpoints. */
+    public <S, T> ResourceHandler<S, T> handlerOf(Resource<S, T> resource) {
+        return new ResourceHandler<>(resource, node, locks);
+    }
+
+    /** Returns nothing if the kind's component does not run on this node. */
+    public Optional<ResourceHandler<?, ?>> find(ResourceKind<?, ?> kind) {
+        return Optional.ofNullable(resources.get(kind.plural()));
+    }
+
+    public ClusterLocks locks() {
+        return locks;
+    }
+
+    void add(ApiCall<?, ?> call, Handler handler) {
+        calls.put(call.route(), call);
+        add(call.route(), handler);
+    }
+
+    private void add(String route, Handler handler) {
+        String pattern = Pattern.quote(route).replace(ApiCall.NAME, "\\E(.{1," + NAME_LENGTH_MAX + "})\\Q");
+        routes.put(route, new Route(route, Pattern.compile(pattern, Pattern.DOTALL), handler));
+    }
+
+    /** Returns a route's name in the audit log, such as {@code Databases/restart} or {@code Topics/delete}. */
+    static String actionOf(String route) {
+        String method = route.substring(0, route.indexOf(' '));
+        String path = route.substring(method.length() + 1);
+        String verb =
+                switch (method) {
+                    case "GET" -> path.endsWith(ApiCall.NAME) ? "/show" : path.contains("/") ? "" : "/list";
+                    case "PUT" -> "/set";
+                    case "DELETE" -> "/delete";
+                    default -> path.endsWith(ApiCall.NAME) || !path.contains("/") ? "/create" : "";
+                };
+        return Character.toUpperCase(path.charAt(0)) + path.substring(1).replace("/" + ApiCall.NAME, "") + verb;
+    }
+
+    /** Never fails, and does not block. */
+    public CompletableFuture<AdminResponse> respond(AdminRequest http, Caller caller) {
+        String called = http.method() + " " + http.path().substring(ApiCall.PREFIX.length());
+        // A name may contain slashes, so a route with a fixed ending takes precedence.
+        Optional<Route> found = routes.values().stream()
+                .filter(route -> route.pattern.matcher(called).matches())
+                .max(Comparator.comparingInt(
+                        route -> route.route.replace(ApiCall.NAME, "").length()));
+        String name = found.map(route -> route.pattern.matcher(called))
+                .filter(matcher -> matcher.matches() && matcher.groupCount() == 1)
+                .map(matcher -> matcher.group(1))
+                .orElse("");
+        String action = found.map(route -> actionOf(route.route)).orElse("Api/unknown");
+        Request request = new Request(node, caller, http.from(), action, name);
+        Optional<AccessProblem> login = request.user().login();
+        if (login.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    errorOf(refuseLogin(request, login.get())).response());
+        }
+        Callable<AdminResponse> call = () -> AdminResponse.json(
+                AdminResponse.OK,
+                Json.tree(found.orElseThrow(Api::noRoute).handler.handle(request, name, http)));
+        return (request.user().isUnlimited()
+                        ? quotas.runForRoot(action, http.body().length(), call)
+                        : quotas.runForUser(Caller.nameOf(caller), http.body().length(), call))
+                .exceptionally(failure -> errorOf(failure).response());
+    }
+
+    private static Refusal refuseLogin(Request request, AccessProblem problem) {
+        return problem == AccessProblem.NOT_ENABLED
+                ? request.refuse(
+                        Refusal.Code.PERMISSION_DENIED,
+                        "Access control is off, so clients on other machines need a client certificate.")
+                : request.refuse(Refusal.Code.UNAUTHENTICATED, "Log in: send a token in the header Authorization.");
+    }
+
+    private static Refusal noRoute() {
+        return new Refusal(
+                Refusal.Code.NOT_FOUND,
+                "This node has no such endpoint. It may be starting, or run without the component for this: try another node.");
+    }
+
+    /** Converts the exception of a handler. */
+    public static ApiError errorOf(Throwable failure) {
+        Throwable cause = failure.getCause();
+        if (cause != null && (failure instanceof CompletionException || failure instanceof ExecutionException)) {
+            return errorOf(cause);
+        }
+        String message = Tasks.messageOf(failure);
+        return switch (failure) {
+            case Refusal refusal -> new ApiError(refusal.code(), message);
+            case HttpException http -> http.error();
+            case NotPermitted denied -> HttpException.of(denied.error()).error();
+            case InvalidConfigException invalid -> new ApiError(Refusal.Code.INVALID, message, invalid.problems());
+            case IllegalArgumentException _ -> new ApiError(Refusal.Code.INVALID, message);
+            default ->
+                new ApiError(Tasks.isBug(failure) ? Refusal.Code.INTERNAL : Refusal.Code.UNKNOWN_OUTCOME, message);
+        };
+    }
+
+    /** Returns the same API as pages of the admin port, where the console uses it. */
+    public Map<String, AdminHandler> pages() {
+        AdminHandler page = new AdminAuth(node)
+                .forUsers((http, caller) -> respond(http, caller).join());
+        return Stream.of("GET", "PUT", "POST", "DELETE")
+                .collect(Collectors.toMap(method -> method + " " + ApiCall.PREFIX + "*", _ -> page));
+    }
+}

@@ -1,0 +1,15 @@
+package meridian.component.api;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The creation or the update of a resource.
+ *
+ * @param current empty for a creation
+ * @param placed whether the user has chosen {@code home} or {@code survive}. If not, they are defaults, which a resource may ignore
+ * @param declared the {@link ResourceKind#id ids} of the resources in the same application file, which may not exist yet
+ * @param accounts the users that the application file creates
+ */
+public record Change<S>(
+        String name, Optional<S> current, S wanted, boolean placed, Set<String> declared, Set<String> accounts) {}

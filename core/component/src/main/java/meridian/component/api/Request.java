@@ -1,0 +1,82 @@
+package meridian.component.api;
+
+import java.util.Optional;
+import meridian.access.Access;
+import meridian.access.AuditEntry;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission.Action;
+import meridian.base.Bytes;
+import meridian.component.NodeContext;
+import meridian.server.Refusal;
+
+/** One call of the administration API. It authorizes the caller, and audits denials. */
+public final class Request {
+    private final NodeContext node;
+    private final Caller caller;
+    private final String from;
+    private final String action;
+    private volatile String target;
+
+    /** @param action its name in the audit log */
+    Request(NodeContext node, Caller caller, String from, String action, String target) {
+        this.node = node;
+        this.caller = caller;
+        this.from = from;
+        this.action = action;
+        this.target = target;
+    }
+
+    /** Returns the caller for what a user has left behind. Without access control it was permitted when it was created. */
+    public static Caller callerOf(String owner) {
+        return new Caller.Certified(owner.isEmpty() ? Access.ROOT : owner);
+    }
+
+    public Caller caller() {
+        return caller;
+    }
+
+    public Authorizer user() {
+        return node.access().authorizer(caller);
+    }
+
+    /** Returns the user's name; empty while access control is off. */
+    public String owner() {
+        return user().isOpen() ? "" : Caller.nameOf(caller);
+    }
+
+    public boolean may(String kind, Action needed, String name) {
+        return user().use(kind, needed, Bytes.utf8(name)).isEmpty();
+    }
+
+    public void require(String kind, Action needed, String name) {
+        require(name, Denials.of(user(), kind, needed, name));
+    }
+
+    public void requireRoot(String name) {
+        require(name, Denials.ofRoot(user()));
+    }
+
+    /** @param name what the call is about, for the audit log */
+    public void require(String name, Optional<String> denial) {
+        target = name;
+        denial.ifPresent(reason -> {
+            throw refuse(Refusal.Code.PERMISSION_DENIED, reason);
+        });
+    }
+
+    Refusal refuse(Refusal.Code code, String reason) {
+        node.audit()
+                .record(new AuditEntry(
+                        Caller.nameOf(caller), from, action, target, AuditEntry.Outcome.REFUSED, reason));
+        return new Refusal(code, reason);
+    }
+
+    void auditSuccess() {
+        auditSuccess(action, target);
+    }
+
+    void auditSuccess(String done, String name) {
+        node.audit().record(new AuditEntry(Caller.nameOf(caller), from, done, name, AuditEntry.Outcome.ALLOWED, ""));
+    }
+}

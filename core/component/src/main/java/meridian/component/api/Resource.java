@@ -1,0 +1,72 @@
+package meridian.component.api;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import meridian.access.Authorizer;
+import meridian.access.Permission.Action;
+import meridian.server.Refusal;
+
+/**
+ * Reads and changes the resources of one kind, on a node. {@link ResourceHandler} has authorized the caller with {@link #denial} before
+ * it calls another method, and audits the changes.
+ *
+ * <p>Errors are a {@link Refusal}, or an {@link IllegalArgumentException} with one problem per line.
+ */
+public interface Resource<S, T> {
+    /** What a caller wants to do with a resource. */
+    enum Use {
+        /** Sees its name and its status. */
+        SEE,
+        READ_SPEC,
+        PUT,
+        DELETE
+    }
+
+    ResourceKind<S, T> kind();
+
+    /** By default, reading needs the permission {@code read} of the kind, and a change needs {@code admin}. */
+    default Optional<String> denial(Authorizer user, Use use, String name) {
+        boolean reads = use == Use.SEE || use == Use.READ_SPEC;
+        return kind().permission().isEmpty()
+                ? Denials.ofRoot(user)
+                : Denials.of(user, kind().permission(), reads ? Action.READ : Action.ADMIN, name);
+    }
+
+    /** Returns whether reading needs the default space's leader. Without it, a node may lag behind an acknowledged change. */
+    default boolean readsNeedLeader() {
+        return true;
+    }
+
+    /** Returns the names of all resources. It is not called for a user who has no permission of the kind. */
+    Collection<String> names();
+
+    Optional<S> find(String name);
+
+    /** Returns the status of a resource that {@link #find} has just found. */
+    T status(Request request, String name);
+
+    /** Returns those of the resources that still exist. Override it if one request for all of them is cheaper. */
+    default List<Item<T>> describe(Request request, List<String> names) {
+        return names.stream()
+                .flatMap(name -> find(name).map(spec -> kind().item(name, spec, status(request, name))).stream())
+                .toList();
+    }
+
+    default Optional<Quota> quota() {
+        return Optional.empty();
+    }
+
+    /** Adds the defaults that depend on the cluster, or on the current spec. */
+    default S complete(S wanted, Optional<S> current) {
+        return wanted;
+    }
+
+    /** Finds the errors that need the cluster, and changes nothing. */
+    default void check(Request request, Change<S> change) {}
+
+    /** Creates or updates a resource. If it is interrupted, {@link #find} must differ from the wanted spec, or the cluster must finish it. */
+    void apply(Request request, Change<S> change);
+
+    void delete(Request request, String name);
+}

@@ -1,0 +1,190 @@
+package meridian.component.api;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import meridian.base.Address;
+import meridian.server.Json;
+import meridian.server.Refusal;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.Draft;
+import meridian.server.config.Fields;
+import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares a kind of resource. Its endpoints, their OpenAPI schemas, its commands and its section of application files are derived from
+ * this. It needs no running node; {@link Resource} is the part that does.
+ *
+ * @param <S> the spec: what the user sets. As JSON with keys in kebab case, it is what {@link #read} reads
+ * @param <T> the status: what the node observes
+ */
+public abstract class ResourceKind<S, T> {
+    private final String plural;
+    private final String noun;
+    private final String permission;
+    private final Class<T> status;
+
+    /** What deleting a resource means. */
+    public enum Content {
+        /** It holds data, so deleting it needs a confirmation, and {@code apply} does so only on request. */
+        DATA,
+        /** It is only a definition, which {@code apply} deletes when it leaves the file. */
+        STATELESS,
+        /** It is a definition of which an application has one, with the application's name. */
+        SINGLE
+    }
+
+    /** The status of a resource about which there is nothing to observe. */
+    public record NoStatus() {}
+
+    /**
+     * A port that the nodes open for a resource.
+     *
+     * @param path of its key in the spec
+     * @param shared whether the nodes of a host all listen on it, without their offsets
+     */
+    public record Port(List<String> path, Address address, boolean udp, boolean shared) {}
+
+    /**
+     * @param plural its path in the API
+     * @param noun for one resource, in messages
+     * @param permission its kind in {@code role grant --on}; empty if there is none
+     */
+    protected ResourceKind(String plural, String noun, String permission, Class<T> status) {
+        this.plural = plural;
+        this.noun = noun;
+        this.permission = permission;
+        this.status = status;
+    }
+
+    public final String plural() {
+        return plural;
+    }
+
+    public final String noun() {
+        return noun;
+    }
+
+    public final String permission() {
+        return permission;
+    }
+
+    public final Class<T> status() {
+        return status;
+    }
+
+    public abstract Content content();
+
+    /**
+     * Reads a spec. Its schema, and so the options of the commands, come from this code.
+     *
+     * @param declaration reads {@code home} and {@code survive}, for a resource that has them
+     */
+    protected abstract S read(Fields fields, Declaration declaration);
+
+    public S parse(Declaration declaration) {
+        return draft(declaration).orThrow();
+    }
+
+    /** Parses a declaration that may be invalid. */
+    protected final Draft<S> draft(Declaration declaration) {
+        return ConfigFile.draftUntrusted(declaration.yaml(), fields -> read(fields, declaration));
+    }
+
+    /** Returns the JSON schema of a spec. */
+    public ObjectNode schema() {
+        return Description.of(fields -> read(fields, Declaration.EXAMPLE), "A " + noun);
+    }
+
+    /** Returns its key in application files. */
+    public String section() {
+        return plural;
+    }
+
+    /** Returns why no resource can be created with this name. */
+    public Optional<String> nameProblem(String name) {
+        return Optional.empty();
+    }
+
+    /** Returns the keys that cannot change once the resource exists. */
+    public Set<String> immutableKeys() {
+        return Set.of();
+    }
+
+    /** Returns the keys that are used only for the creation, and are not stored. */
+    public Set<String> creationKeys() {
+        return Set.of();
+    }
+
+    /** Returns the ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
+    public List<Port> ports(Declaration declaration) {
+        return List.of();
+    }
+
+    /** Returns the {@link #id ids} of the resources that this one consists of. An application file cannot declare them separately. */
+    public List<String> parts(String name) {
+        return List.of();
+    }
+
+    /** Returns what an application's role may do with the resource, such as {@code readwrite topic orders}. */
+    public List<String> grants(String name) {
+        return List.of();
+    }
+
+    /**
+     * Returns a sentence on why a new resource cannot be used yet; {@code create} and {@code apply} wait until there is none.
+     *
+     * @throws Refusal if waiting will not help
+     */
+    public Optional<String> pending(T observed) {
+        return Optional.empty();
+    }
+
+    /** Returns whether even reading it may have to wait until its component has started. */
+    public boolean startsAtFirstUse() {
+        return false;
+    }
+
+    /** Adds what its resources need to the component's section of a development node that only this machine reaches. */
+    public void configureDev(ObjectNode section) {}
+
+    /** Returns a resource's id in an application, such as {@code topics/orders}. */
+    public final String id(String name) {
+        return section() + "/" + name;
+    }
+
+    /** Returns a resource's name in messages, such as {@code topic "orders"}. */
+    public final String label(String name) {
+        return (content() == Content.SINGLE ? plural + " of" : noun) + " \"" + name + "\"";
+    }
+
+    /** Returns the stored keys of a spec, in the form of {@link YamlTree#content}. */
+    public final Map<String, Object> keys(S spec) {
+        Map<String, Object> keys = YamlTree.contentOf(Specs.tree(spec));
+        keys.keySet().removeAll(creationKeys());
+        return keys;
+    }
+
+    /** Returns the problems of the immutable keys that differ, by key. */
+    public final Map<String, String> conflicts(S current, S wanted) {
+        Map<String, Object> next = keys(wanted);
+        Map<String, String> conflicts = new LinkedHashMap<>();
+        keys(current).forEach((key, value) -> {
+            if (immutableKeys().contains(key) && !value.equals(next.get(key))) {
+                conflicts.put(key, "is " + value + " in the cluster, and cannot be changed");
+            }
+        });
+        return conflicts;
+    }
+
+    public final Item<T> item(String name, S spec, @Nullable T observed) {
+        JsonNode keys = Json.tree(keys(spec));
+        return new Item<>(name, keys, observed, Specs.version(keys));
+    }
+}

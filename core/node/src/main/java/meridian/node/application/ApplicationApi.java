@@ -1,0 +1,110 @@
+package meridian.node.application;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import meridian.command.ApiCall;
+
+/** The endpoints for application files. They are for root. */
+public final class ApplicationApi {
+    public static final ApiCall<ApiCall.None, Application[]> LIST =
+            ApiCall.of("GET applications", "Lists the applications, with their resources.", Application[].class);
+
+    public static final ApiCall<File, Difference[]> DIFF = new ApiCall<>(
+            "POST applications/diff", "Compares an application file with the cluster.", File.class, Difference[].class);
+
+    public static final ApiCall<Apply, Started> APPLY = new ApiCall<>(
+            "POST applications/apply",
+            "Checks an application file, and begins a run that makes the cluster match it.",
+            Apply.class,
+            Started.class);
+
+    public static final ApiCall<String, Run[]> RUNS = ApiCall.named(
+            "GET applications/{name}/runs", "Returns the last runs of `apply`, the newest first.", Run[].class);
+
+    public static final ApiCall<Export, File> EXPORT = new ApiCall<>(
+            "GET applications/{name}/file",
+            "Writes an application's file from the state of the cluster.",
+            Export.class,
+            File.class);
+
+    public static final ApiCall<String, Account> ACCOUNT = ApiCall.named(
+            "GET applications/{name}/account",
+            "Returns an application's user, unless it has permissions that the file does not show.",
+            Account.class);
+
+    private ApplicationApi() {}
+
+    /** @param resources their ids, such as {@code topics/orders} */
+    public record Application(String name, String home, String survive, Set<String> resources) {
+        Application with(Set<String> others) {
+            return new Application(name, home, survive, others);
+        }
+    }
+
+    public record File(
+            @JsonPropertyDescription("The application file, as YAML or JSON.")
+            String text) {}
+
+    public record Apply(
+            @JsonPropertyDescription("The application file, as YAML or JSON.")
+            String text,
+
+            @JsonPropertyDescription("Also delete resources with data that the file no longer has.")
+            boolean deleteData,
+
+            @JsonPropertyDescription("Also adopt existing resources whose settings differ from the file.")
+            boolean overwrite,
+
+            @JsonPropertyDescription("Ignore the file's placement, for a single development node.")
+            boolean dev) {}
+
+    public record Export(
+            String name,
+
+            @JsonPropertyDescription("Add the resources that belong to no application.")
+            boolean all) {}
+
+    /**
+     * One thing that {@code apply} would do.
+     *
+     * @param values the removed ones begin with a minus, and the added ones with a plus
+     */
+    public record Difference(Verb verb, String resource, String label, boolean deletesData, List<String> values) {}
+
+    public enum Verb {
+        ADOPT,
+        CREATE,
+        UPDATE,
+        DELETE;
+
+        /** Returns the word that begins a sentence. */
+        public String word() {
+            return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** @param steps what each step will have done */
+    public record Started(String name, String run, List<String> steps) {}
+
+    /**
+     * @param node where it runs
+     * @param done the number of its steps that have succeeded
+     * @param activity what the current step is waiting for, or why it has failed
+     */
+    public record Run(String id, String node, State state, int done, int steps, String activity) {
+        Run with(State next, int nowDone, String nowActivity) {
+            return new Run(id, node, next, nowDone, steps, nowActivity);
+        }
+    }
+
+    public enum State {
+        RUNNING,
+        SUCCEEDED,
+        FAILED
+    }
+
+    /** @param accessControl whether it is on, without which the user is not needed */
+    public record Account(String user, boolean accessControl) {}
+}

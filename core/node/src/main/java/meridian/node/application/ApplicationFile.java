@@ -1,0 +1,173 @@
+package meridian.node.application;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.Component;
+import meridian.component.api.Declaration;
+import meridian.component.api.ResourceKind;
+import meridian.node.application.ApplicationApi.Application;
+import meridian.server.Json;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.Draft;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
+
+/** Splits an application file into the declarations of its resources. */
+public final class ApplicationFile {
+    private static final Kind<String> NAME =
+            Kind.of("a name of up to 26 lower-case letters, digits and dashes", "shop", text -> {
+                Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
+                return text;
+            });
+    private static final Set<String> PLACEMENT_KEYS = Set.of(Declaration.HOME, Declaration.SURVIVE, "regions");
+
+    private final Map<String, Object> content;
+    private final List<Site> sites;
+    private final boolean singleNode;
+    private final FileProblems problems;
+    private final Header header;
+    private final boolean hasValidName;
+    private final boolean hasValidPlacement;
+
+    private record Header(String name, VoterPlacement placement) {
+        static Header read(Fields fields, List<ResourceKind<?, ?>> kinds) {
+            // Listed here so that a misspelled section gets a suggestion.
+            kinds.forEach(kind -> fields.optional(kind.section(), Kinds.TEXT, ""));
+            return new Header(
+                    fields.required("name", NAME, "The application's name."),
+                    new VoterPlacement(
+                            fields.required(Declaration.HOME, Kinds.NAME, "The region of its leaders and primaries."),
+                            fields.required(
+                                    Declaration.SURVIVE, Declaration.SURVIVAL, "The failure that it survives.")));
+        }
+    }
+
+    /** @param singleNode whether to ignore the file's placement */
+    ApplicationFile(String yaml, List<Component<?>> components, List<Site> sites, boolean singleNode) {
+        List<ResourceKind<?, ?>> kinds = kindsAndRole(components);
+        this.problems = new FileProblems(yaml);
+        YamlTree tree = problems.file();
+        this.content = tree.content();
+        this.sites = sites;
+        this.singleNode = singleNode;
+
+        Map<String, Object> top = tree.content();
+        kinds.forEach(kind -> top.remove(kind.section()));
+        String excerpt = YamlTree.write(top);
+        Draft<Header> given = ConfigFile.draftUntrusted(excerpt, fields -> Header.read(fields, kinds));
+        problems.attempt(List.of(), excerpt, given::orThrow);
+        VoterPlacement placement = singleNode || !given.isValid(Declaration.HOME)
+                ? new VoterPlacement(sites.getFirst().region(), Survival.NONE)
+                : given.value().placement;
+        Optional<String> lack = placement.lack(sites);
+        lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
+        this.header = new Header(String.valueOf(top.get("name")), placement);
+        this.hasValidName = given.isValid("name");
+        this.hasValidPlacement =
+                lack.isEmpty() && given.isValid(Declaration.HOME) && given.isValid(Declaration.SURVIVE);
+    }
+
+    static List<ResourceKind<?, ?>> kindsOf(List<Component<?>> components) {
+        return components.stream().flatMap(each -> each.resources().stream()).toList();
+    }
+
+    static List<ResourceKind<?, ?>> kindsAndRole(List<Component<?>> components) {
+        return Stream.concat(kindsOf(components).stream(), Stream.of(new RoleKind(components, List.of())))
+                .toList();
+    }
+
+    /** Returns the JSON schema of application files. */
+    public static ObjectNode schema(List<Component<?>> components) {
+        List<ResourceKind<?, ?>> kinds = kindsAndRole(components);
+        ObjectNode schema = Description.of(fields -> Header.read(fields, kinds), "Meridian application");
+        for (ResourceKind<?, ?> kind : kinds) {
+            ObjectNode one = kind.schema().without("$schema");
+            schema.withObjectProperty("properties")
+                    .set(
+                            kind.section(),
+                            isSingle(kind)
+                                    ? one
+                                    : Json.object().put("type", "object").set("additionalProperties", one));
+        }
+        return schema;
+    }
+
+    static boolean isSingle(ResourceKind<?, ?> kind) {
+        return kind.content() == ResourceKind.Content.SINGLE;
+    }
+
+    static List<String> path(ResourceKind<?, ?> kind, String name) {
+        return isSingle(kind) ? List.of(kind.section()) : List.of(kind.section(), name);
+    }
+
+    String name() {
+        return header.name;
+    }
+
+    FileProblems problems() {
+        return problems;
+    }
+
+    /** Without it, the application's own resources and ports would seem to be another's. */
+    boolean hasValidName() {
+        return hasValidName;
+    }
+
+    /** Without it, comparing settings with the cluster would report misleading problems. */
+    boolean hasValidPlacement() {
+        return hasValidPlacement;
+    }
+
+    Application application(Set<String> resources) {
+        return new Application(
+                header.name,
+                header.placement.home(),
+                header.placement.survival().word(),
+                resources);
+    }
+
+    List<Declaration> declarations(ResourceKind<?, ?> kind) {
+        Object value = content.get(kind.section());
+        if (isSingle(kind)) {
+            return value == null && !(kind instanceof RoleKind)
+                    ? List.of()
+                    : List.of(declare(kind, header.name, value));
+        }
+        return group(List.of(kind.section()), value).entrySet().stream()
+                .map(each -> declare(kind, each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    private Declaration declare(ResourceKind<?, ?> kind, String name, @Nullable Object value) {
+        Map<String, Object> settings = group(path(kind, name), value);
+        if (!isSingle(kind) && settings.keySet().remove("name")) {
+            problems.add(YamlTree.append(path(kind, name), "name"), "its key is its name: remove the key name");
+        }
+        if (singleNode) {
+            settings.keySet().removeAll(PLACEMENT_KEYS);
+        }
+        return new Declaration(name, settings, header.placement, sites, false);
+    }
+
+    private Map<String, Object> group(List<String> path, @Nullable Object value) {
+        Map<String, Object> group = new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((key, inner) -> group.put(key.toString(), inner));
+        } else if (value != null) {
+            problems.add(path, "expected a group of keys");
+        }
+        return group;
+    }
+}

@@ -1,0 +1,74 @@
+package meridian.node.application;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.base.Address;
+import meridian.component.api.ResourceKind.Port;
+import meridian.node.application.PortCheck.Socket;
+
+/** Finds the ports of an application file that collide with each other or with the cluster's. */
+final class DeclaredPorts {
+    private final PortCheck cluster;
+    private final FileProblems problems;
+    private final Map<Socket, String> keys = new LinkedHashMap<>();
+
+    DeclaredPorts(PortCheck cluster, FileProblems problems) {
+        this.cluster = cluster;
+        this.problems = problems;
+    }
+
+    /** @param open the ports that the resource has already */
+    void add(List<String> resource, Port port, List<Port> open) {
+        List<String> path =
+                Stream.concat(resource.stream(), port.path().stream()).toList();
+        List<Socket> own = open.stream().flatMap(this::sockets).toList();
+        List<Socket> wanted = sockets(port).toList();
+        wanted.stream()
+                .flatMap(socket -> problem(socket, own).map(text -> describe(socket, port) + " " + text).stream())
+                .findFirst()
+                .ifPresentOrElse(
+                        problem -> problems.add(path, problem),
+                        () -> wanted.forEach(socket -> keys.put(socket, String.join(".", path))));
+    }
+
+    private Stream<Socket> sockets(Port port) {
+        Address address = port.address();
+        if (address.port() == 0) {
+            return Stream.empty();
+        }
+        IntStream offsets = port.shared() ? IntStream.of(0) : cluster.offsets();
+        return offsets.mapToObj(offset -> new Socket(address.host(), address.port() + offset, port.udp()));
+    }
+
+    private Optional<String> problem(Socket socket, List<Socket> open) {
+        return keys.entrySet().stream()
+                .filter(each -> collide(each.getKey(), socket))
+                .map(each -> "is in use by " + each.getValue())
+                .findFirst()
+                .or(() -> open.stream().anyMatch(each -> collide(each, socket))
+                        ? Optional.empty()
+                        : Optional.of(cluster.problem(socket)))
+                .filter(problem -> !problem.isEmpty());
+    }
+
+    private static String describe(Socket socket, Port port) {
+        int offset = socket.port() - port.address().port();
+        return (socket.udp() ? "UDP port " : "port ")
+                + socket.port()
+                + (offset == 0 ? "" : " (for the node with offset " + offset + ")");
+    }
+
+    private static boolean collide(Socket one, Socket other) {
+        return one.port() == other.port()
+                && one.udp() == other.udp()
+                && (isWildcard(one) || isWildcard(other) || one.equals(other));
+    }
+
+    private static boolean isWildcard(Socket socket) {
+        return new Address(socket.host(), 0).isWildcard();
+    }
+}

@@ -1,0 +1,96 @@
+package meridian.node.application;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.NodeContext;
+import meridian.component.api.Declaration;
+import meridian.component.api.Resource;
+import meridian.component.api.ResourceKind;
+import meridian.node.application.ApplicationApi.Application;
+import meridian.server.Refusal;
+import meridian.server.config.YamlTree;
+
+/** Writes an application's file from its resources as they are in the cluster. */
+record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wanted) {
+    String text() {
+        String name = wanted.name();
+        Application application = inventory.find(name).orElseGet(this::newApplication);
+        Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
+        file.put(Declaration.HOME, application.home());
+        file.put(Declaration.SURVIVE, application.survive());
+        List<String> implied = new ArrayList<>();
+        List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
+        Set<String> parts = kinds.stream()
+                .filter(_ -> wanted.all())
+                .flatMap(kind -> node.api().find(kind).stream())
+                .flatMap(handler ->
+                        handler.resource().names().stream().flatMap(each -> handler.kind().parts(each).stream()))
+                .collect(Collectors.toSet());
+        for (ResourceKind<?, ?> kind : kinds) {
+            Map<String, Map<String, Object>> resources = node.api()
+                    .find(kind)
+                    .map(handler -> read(handler.resource(), parts))
+                    .orElse(Map.of());
+            resources.forEach((resource, keys) -> {
+                keys.remove(Declaration.HOME, application.home());
+                keys.remove(Declaration.SURVIVE, application.survive());
+                implied.addAll(kind.grants(resource));
+            });
+            if (!resources.isEmpty()) {
+                file.put(kind.section(), ApplicationFile.isSingle(kind) ? resources.get(name) : resources);
+            }
+        }
+        RoleKind role = new RoleKind(node.report().components(), implied);
+        new RoleResource(node, role)
+                .find(name)
+                .map(spec -> spec.grants().stream()
+                        .filter(grant -> !implied.contains(grant))
+                        .toList())
+                .filter(grants -> !grants.isEmpty())
+                .ifPresent(grants -> file.put(role.section(), Map.of("grants", grants)));
+        return YamlTree.write(file);
+    }
+
+    private Application newApplication() {
+        if (!wanted.all()) {
+            throw new Refusal(
+                    Refusal.Code.NOT_FOUND,
+                    "There is no application \"" + wanted.name() + "\". Applications: "
+                            + inventory.applications().stream()
+                                    .map(Application::name)
+                                    .toList());
+        }
+        List<Site> sites = Declaration.awaitSites(node.cluster());
+        String home = sites.getFirst().region();
+        Survival best = Stream.of(Survival.REGION, Survival.ZONE)
+                .filter(each -> new VoterPlacement(home, each).lack(sites).isEmpty())
+                .findFirst()
+                .orElse(Survival.NONE);
+        return new Application(wanted.name(), home, best.word(), Set.of());
+    }
+
+    private <S> Map<String, Map<String, Object>> read(Resource<S, ?> resource, Set<String> parts) {
+        ResourceKind<S, ?> kind = resource.kind();
+        Stream<String> names = wanted.all()
+                ? resource.names().stream()
+                        .filter(name -> kind.nameProblem(name).isEmpty()
+                                && !parts.contains(kind.id(name))
+                                && inventory
+                                        .otherOwner(wanted.name(), kind.id(name))
+                                        .isEmpty())
+                : ApplyPlan.namesOf(kind, inventory.resourcesOf(wanted.name()));
+        Map<String, Map<String, Object>> found = new TreeMap<>();
+        names.filter(name -> !ApplicationFile.isSingle(kind) || name.equals(wanted.name()))
+                .forEach(name -> resource.find(name).ifPresent(spec -> found.put(name, kind.keys(spec))));
+        return found;
+    }
+}

@@ -1,0 +1,47 @@
+package meridian.node.application;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import meridian.node.application.ApplicationApi.Application;
+import meridian.server.Refusal;
+
+/** Says which resources belong to which application. All applications are in one row, so that no two can claim the same resource. */
+record Inventory(List<Application> applications) {
+    static Inventory of(Optional<Application[]> row) {
+        return new Inventory(row.map(Arrays::asList).orElse(List.of()));
+    }
+
+    Optional<Application> find(String name) {
+        return applications.stream().filter(each -> each.name().equals(name)).findFirst();
+    }
+
+    Set<String> resourcesOf(String name) {
+        return find(name).map(Application::resources).orElse(Set.of());
+    }
+
+    /** Returns the application other than this one that has the resource. */
+    Optional<String> otherOwner(String name, String resource) {
+        return applications.stream()
+                .filter(each -> !each.name().equals(name) && each.resources().contains(resource))
+                .map(Application::name)
+                .findFirst();
+    }
+
+    /** Returns the next value of the row, after adding the application's resources to those that it has, or removing them. */
+    Application[] changed(Application application, BiConsumer<Set<String>, Set<String>> change) {
+        String name = application.name();
+        Set<String> resources = new TreeSet<>(resourcesOf(name));
+        change.accept(resources, application.resources());
+        resources.forEach(
+                id -> Refusal.unless(otherOwner(name, id).isEmpty(), id + " belongs to another application."));
+        return Stream.concat(
+                        applications.stream().filter(each -> !each.name().equals(name)),
+                        Stream.of(application.with(resources)))
+                .toArray(Application[]::new);
+    }
+}

@@ -1,0 +1,127 @@
+package meridian.node.application;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.base.Poll;
+import meridian.component.api.Change;
+import meridian.component.api.Request;
+import meridian.component.api.ResourceHandler;
+import meridian.component.api.ResourceKind;
+import meridian.node.application.ApplicationApi.Application;
+import meridian.node.application.ApplicationApi.Difference;
+import meridian.node.application.ApplicationApi.Verb;
+import meridian.server.Refusal;
+import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The difference between a resource and its declaration.
+ *
+ * @param current empty if it does not exist
+ * @param wanted empty if the file no longer has it
+ * @param owned whether it belongs to the application already
+ */
+record ResourceChange<S>(
+        ResourceHandler<S, ?> handler, String name, Optional<S> current, Optional<S> wanted, boolean owned) {
+    private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
+
+    ResourceKind<S, ?> kind() {
+        return handler.kind();
+    }
+
+    Map<String, Object> currentKeys() {
+        return current.map(kind()::keys).orElse(Map.of());
+    }
+
+    String id() {
+        return kind().id(name);
+    }
+
+    String label() {
+        return kind().label(name);
+    }
+
+    boolean isNeeded() {
+        return !handler.isSame(current, wanted);
+    }
+
+    /** Returns whether the resource exists, and now becomes a part of the application. */
+    boolean adopts() {
+        return current.isPresent() && !owned;
+    }
+
+    boolean deletesData() {
+        return isNeeded() && wanted.isEmpty() && kind().content() == ResourceKind.Content.DATA;
+    }
+
+    Verb verb() {
+        if (wanted.isEmpty()) {
+            return Verb.DELETE;
+        }
+        return current.isEmpty() ? Verb.CREATE : Verb.UPDATE;
+    }
+
+    Stream<Difference> differences() {
+        List<String> before = flatten(List.of(), currentKeys()).toList();
+        List<String> after =
+                flatten(List.of(), wanted.map(kind()::keys).orElse(Map.of())).toList();
+        List<String> values = Stream.concat(
+                        before.stream().filter(line -> !after.contains(line)).map(line -> "- " + line),
+                        after.stream().filter(line -> !before.contains(line)).map(line -> "+ " + line))
+                .toList();
+        return Stream.concat(
+                Stream.of(new Difference(Verb.ADOPT, id(), label(), false, List.of()))
+                        .filter(_ -> adopts()),
+                Stream.of(new Difference(verb(), id(), label(), deletesData(), values))
+                        .filter(_ -> isNeeded()));
+    }
+
+    private static Stream<String> flatten(List<String> path, @Nullable Object value) {
+        return switch (value) {
+            case Map<?, ?> group ->
+                group.entrySet().stream()
+                        .flatMap(each ->
+                                flatten(YamlTree.append(path, each.getKey().toString()), each.getValue()));
+            case List<?> list ->
+                IntStream.range(0, list.size())
+                        .boxed()
+                        .flatMap(i -> flatten(
+                                list.get(i) instanceof Map ? YamlTree.append(path, i.toString()) : path, list.get(i)));
+            case null -> Stream.empty();
+            case Object scalar -> scalar.toString().lines().map(line -> String.join(".", path) + ": " + line);
+        };
+    }
+
+    Change<S> to(S spec, Application application) {
+        return new Change<>(
+                name, current, spec, true, application.resources(), Set.of(RoleResource.accountOf(application.name())));
+    }
+
+    /**
+     * Returns when the cluster reports the wanted state, and a new resource can be used.
+     *
+     * @param waits is told what it is waiting for
+     */
+    void execute(Request request, Application application, Consumer<String> waits) {
+        if (wanted.isPresent()) {
+            handler.apply(request, to(wanted.get(), application));
+        } else if (current.isPresent()) {
+            handler.delete(request, name);
+        }
+        AtomicReference<String> last = new AtomicReference<>("");
+        boolean ready = verb() != Verb.CREATE
+                || Poll.until(READY_TIMEOUT, () -> {
+                    Optional<String> pending = handler.pending(request, name);
+                    pending.filter(now -> !now.equals(last.getAndSet(now))).ifPresent(waits);
+                    return pending.isEmpty();
+                });
+        Refusal.unless(ready, "Timed out. " + last.get());
+    }
+}

@@ -1,0 +1,207 @@
+package meridian.spaces;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.base.Address;
+import meridian.cluster.VoterPlacement;
+import meridian.command.ApiCall;
+import meridian.component.api.Declaration;
+import meridian.component.api.ResourceKind;
+import meridian.component.api.ResourceKind.Port;
+import meridian.paxos.Content;
+import meridian.server.config.Draft;
+import meridian.server.config.Fields;
+import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
+import org.jspecify.annotations.Nullable;
+
+/** Spaces as resources of the administration API. */
+public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceKind.Status> {
+    public static final SpaceKind KIND = new SpaceKind();
+
+    public static final ApiCall<Move, Boolean> MOVE = new ApiCall<>(
+            "POST spaces/{name}/move",
+            "Begins to move the leader and the voters of a space or a shard to another region.",
+            Move.class,
+            Boolean.class);
+
+    public static final ApiCall<Split, Integer> SPLIT = new ApiCall<>(
+            "POST spaces/{name}/split",
+            "Begins to split a shard in two, and returns the number of shards before.",
+            Split.class,
+            Integer.class);
+
+    private enum Protocol {
+        RAFT,
+        PAXOS
+    }
+
+    /** @param copies 0 for one on every node */
+    public record Spec(
+            String kind,
+            String home,
+            String survive,
+            boolean sharded,
+            List<String> splitAt,
+            int copies,
+            boolean readLeases,
+            int port,
+            int quotaMib) {}
+
+    /**
+     * @param joint whether an acceptor of a Paxos space is being replaced
+     * @param voters such as {@code ap 1, eu 2, us 1 of 2}
+     * @param move what is left of a change of voters
+     * @param spareVoters how many can fail; negative without a majority
+     * @param keepsPromise whether it currently meets its survival goal
+     */
+    public record Status(
+            String name,
+            String kind,
+            long epoch,
+            boolean joint,
+            String home,
+            String survive,
+            int port,
+            String leader,
+            String leaderRegion,
+            String voters,
+            String move,
+            int spareVoters,
+            String canLose,
+            boolean keepsPromise,
+            List<Replica> replicas,
+            boolean sharded,
+            boolean readLeases,
+            int copies,
+            List<Shard> shards) {}
+
+    /** The counts are of its proposals in a Paxos space. */
+    public record Replica(
+            String node,
+            String region,
+            boolean voter,
+            long proposals,
+            long rounds,
+            long conflicts,
+            long failures,
+            boolean ready) {}
+
+    /** @param bytes negative if unknown */
+    public record Shard(
+            int number,
+            String range,
+            long bytes,
+            long requestsPerSecond,
+            long transactions,
+            String home,
+            String leader,
+            String activity,
+            List<String> voters,
+            List<String> ready,
+            List<String> wanted) {}
+
+    public record Move(
+            String name,
+
+            @JsonPropertyDescription("The leader's region; for the default space an empty one allows any.")
+            String home,
+
+            @JsonPropertyDescription("Move only the shard that has this key.") @Nullable
+            String shardOf) {}
+
+    public record Split(
+            String name,
+
+            @JsonPropertyDescription("The first key of the upper half (default: the median of the largest shard).")
+            @Nullable
+            String at) {}
+
+    private SpaceKind() {
+        super("spaces", "space", "", Status.class);
+    }
+
+    @Override
+    public Content content() {
+        return Content.DATA;
+    }
+
+    @Override
+    protected Spec read(Fields fields, Declaration declaration) {
+        VoterPlacement placement = declaration.placement(fields);
+        Protocol kind = fields.value(
+                "kind",
+                Kind.oneOf(Protocol.class),
+                "raft",
+                "raft, with all of etcd's API, or paxos: single keys, no leader.");
+        Spec spec = new Spec(
+                Kind.written(kind),
+                placement.home(),
+                placement.survival().word(),
+                fields.value(
+                        "sharded",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Divide the keys among several groups as they grow. There are no leases or locks."),
+                fields.values("split-at", Kinds.TEXT, "The first keys of further shards. Only the creation uses them."),
+                fields.value(
+                        "copies",
+                        Kinds.COUNT_OR_NONE,
+                        "0",
+                        "Replicas of each key: 3 or 5, or 1 if it survives none. With 0 a sharded space has the fewest, and another has one on every node."),
+                fields.value(
+                        "read-leases",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Serve linearizable reads at home without a round trip to other regions. Trusts the rate of the nodes' clocks."),
+                fields.value(
+                        "port",
+                        Kinds.number("a port, or 0 for none", 0, Spaces.PORT_MAX),
+                        "0",
+                        "A dedicated port, for plain etcd clients."),
+                fields.value(
+                        "quota-mib",
+                        Kinds.COUNT_OR_NONE,
+                        "0",
+                        "Its size quota. With 0 it is that of the default space, or none if it is sharded."));
+        fields.check(
+                kind == Protocol.RAFT || !(spec.sharded || spec.readLeases),
+                spec.sharded ? "sharded" : "read-leases",
+                "a Paxos space has no leader, and so neither shards nor read leases");
+        return spec;
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        if (!name.matches(Spaces.NAME)) {
+            return Optional.of("a name has up to 26 lower-case letters, digits and dashes, and begins with a letter");
+        }
+        return Optional.of("the name is reserved")
+                .filter(_ -> name.equals(Spaces.DEFAULT) || name.startsWith(Spaces.INTERNAL));
+    }
+
+    @Override
+    public Set<String> immutableKeys() {
+        return Set.of("kind", "survive", "sharded", "copies", "port", "quota-mib");
+    }
+
+    @Override
+    public Set<String> creationKeys() {
+        return Set.of("split-at");
+    }
+
+    @Override
+    public List<Port> ports(Declaration declaration) {
+        Draft<Spec> draft = draft(declaration);
+        return draft.isValid("port")
+                ? List.of(new Port(List.of("port"), new Address("0.0.0.0", draft.value().port), false, false))
+                : List.of();
+    }
+
+    @Override
+    public List<String> grants(String name) {
+        return List.of("readwrite space:" + name + " *");
+    }
+}

@@ -1,0 +1,246 @@
+package meridian.spaces;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import meridian.access.Authorizer;
+import meridian.base.Bytes;
+import meridian.base.Poll;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.HttpException;
+import meridian.component.NodeContext;
+import meridian.component.api.Change;
+import meridian.component.api.Declaration;
+import meridian.component.api.Denials;
+import meridian.component.api.Endpoints;
+import meridian.component.api.Item;
+import meridian.component.api.Quota;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
+import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.RegionStatus;
+import meridian.protocol.ReplicaStatus;
+import meridian.protocol.SpaceStatus;
+import meridian.protocol.SurveyResponse;
+import meridian.server.Refusal;
+import meridian.store.Reply;
+
+/** Serves {@link SpaceKind}. Users see the spaces in which they have a grant, and only root changes them. */
+record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, NodeContext node)
+        implements Resource<SpaceKind.Spec, SpaceKind.Status> {
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(2);
+    private static final int MIB_SHIFT = 20;
+
+    void register() {
+        node.api().serve(this);
+        Endpoints api = node.api().forRoot();
+        api.audited(SpaceKind.MOVE, (_, move) -> {
+            var _ = Declaration.awaitSites(node.cluster());
+            String key = Objects.requireNonNullElse(move.shardOf(), "");
+            return done(
+                    key.isEmpty()
+                            ? spaces.setHome(move.name(), move.home())
+                            : spaces.setHome(move.name(), Bytes.utf8(key), move.home()));
+        });
+        api.audited(
+                SpaceKind.SPLIT,
+                (_, split) -> split(split.name(), Bytes.utf8(Objects.requireNonNullElse(split.at(), ""))));
+    }
+
+    private static boolean done(CompletableFuture<Reply<Boolean>> change) {
+        return HttpException.unless(CompletableFuture.completedFuture(change.join()))
+                .value();
+    }
+
+    /** A shard that is starting, splitting or moving cannot be split, so the request is repeated until none is. */
+    private int split(String name, Bytes key) {
+        for (long begin = node.environment().ticker().nanos(); ; ) {
+            Catalogue before = first.catalogue();
+            CompletableFuture<Reply<Boolean>> request = spaces.split(name, key);
+            if (!(request.join() instanceof Reply.NotApplied<Boolean>)
+                    || (isSettled(before, name) && isSettled(first.catalogue(), name))
+                    || node.environment().ticker().since(begin).compareTo(SETTLE_TIMEOUT) > 0) {
+                done(request);
+                return (int) shards(before, name)
+                        .filter(shard -> !shard.isSplitting())
+                        .count();
+            }
+            Poll.until(Duration.ofSeconds(1), () -> isSettled(first.catalogue(), name));
+        }
+    }
+
+    private static Stream<Group> shards(Catalogue catalogue, String name) {
+        return catalogue.space(name).filter(space -> space.replication().sharded()).stream()
+                .flatMap(space -> catalogue.groupsOf(space).stream());
+    }
+
+    private static boolean isSettled(Catalogue catalogue, String name) {
+        return shards(catalogue, name).allMatch(catalogue::isSettled);
+    }
+
+    @Override
+    public SpaceKind kind() {
+        return SpaceKind.KIND;
+    }
+
+    @Override
+    public Optional<String> denial(Authorizer user, Use use, String name) {
+        boolean reads = use == Use.SEE || use == Use.READ_SPEC;
+        return reads && Spaces.isVisible(name, user) ? Optional.empty() : Denials.ofRoot(user);
+    }
+
+    /** Operators need the list most when there is no leader. */
+    @Override
+    public boolean readsNeedLeader() {
+        return false;
+    }
+
+    @Override
+    public Collection<String> names() {
+        return Stream.concat(
+                        Stream.of(Spaces.DEFAULT),
+                        first.catalogue().spaces().stream().map(Space::name))
+                .toList();
+    }
+
+    @Override
+    public Optional<SpaceKind.Spec> find(String name) {
+        if (name.equals(Spaces.DEFAULT)) {
+            String survive = Declaration.written(Survival.NODE, node.cluster());
+            return Optional.of(
+                    new SpaceKind.Spec("raft", first.catalogue().home(), survive, false, List.of(), 0, false, 0, 0));
+        }
+        return first.catalogue()
+                .space(name)
+                .map(space -> new SpaceKind.Spec(
+                        space.paxos().isPresent() ? "paxos" : "raft",
+                        space.home(),
+                        Declaration.written(space.survival(), node.cluster()),
+                        space.replication().sharded(),
+                        List.of(),
+                        space.replication().copies(),
+                        space.hasReadLeases(),
+                        space.port(),
+                        (int) (space.quotaBytes() >> MIB_SHIFT)));
+    }
+
+    @Override
+    public SpaceKind.Status status(Request request, String name) {
+        return describe(request, List.of(name)).stream()
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("space", name))
+                .observed();
+    }
+
+    @Override
+    public List<Item<SpaceKind.Status>> describe(Request request, List<String> names) {
+        return spaces.survey(request.caller()).join().getSpacesList().stream()
+                .filter(space -> names.contains(space.getName()))
+                .flatMap(space -> find(space.getName())
+                        .map(spec -> kind().item(space.getName(), spec, SpaceHealthText.status(space)))
+                        .stream())
+                .toList();
+    }
+
+    @Override
+    public Optional<Quota> quota() {
+        return Optional.of(
+                new Quota("spaces.max", config.max(), first.catalogue().spaces().size()));
+    }
+
+    @Override
+    public SpaceKind.Spec complete(SpaceKind.Spec wanted, Optional<SpaceKind.Spec> current) {
+        int fewest = wanted.survive().equals(Survival.NONE.word()) ? 1 : VoterPlacement.DOMAINS;
+        return wanted.copies() > 0 || !wanted.sharded()
+                ? wanted
+                : new SpaceKind.Spec(
+                        wanted.kind(),
+                        wanted.home(),
+                        wanted.survive(),
+                        true,
+                        wanted.splitAt(),
+                        current.map(SpaceKind.Spec::copies).orElse(fewest),
+                        wanted.readLeases(),
+                        wanted.port(),
+                        wanted.quotaMib());
+    }
+
+    @Override
+    public void check(Request request, Change<SpaceKind.Spec> change) {
+        requireOfClients(change.name());
+        change.current()
+                .filter(old -> old.kind().equals("paxos"))
+                .ifPresent(old -> Declaration.require(
+                        old.home().equals(change.wanted().home()),
+                        "a Paxos space cannot move: give it home: " + old.home()));
+    }
+
+    private static void requireOfClients(String name) {
+        Refusal.unless(
+                !name.startsWith(Spaces.INTERNAL),
+                "Spaces that begin with " + Spaces.INTERNAL + " belong to the nodes.");
+    }
+
+    @Override
+    public void apply(Request request, Change<SpaceKind.Spec> change) {
+        SpaceKind.Spec wanted = change.wanted();
+        SpaceKind.Spec current = change.current().orElse(wanted);
+        if (change.current().isEmpty()) {
+            create(change.name(), wanted);
+        }
+        if (current.readLeases() != wanted.readLeases()) {
+            done(spaces.setReadLeases(change.name(), wanted.readLeases()));
+        }
+        if (!current.home().equals(wanted.home())) {
+            done(spaces.setHome(change.name(), wanted.home()));
+        }
+    }
+
+    private void create(String name, SpaceKind.Spec spec) {
+        done(spaces.create(CreateSpaceRequest.newBuilder()
+                .setName(name)
+                .setKind(spec.kind())
+                .setHome(spec.home())
+                .setSurvive(spec.survive())
+                .setSharded(spec.sharded())
+                .addAllSplitKeys(
+                        spec.splitAt().stream().map(ByteString::copyFromUtf8).toList())
+                .setCopies(spec.copies())
+                .setReadLeases(spec.readLeases())
+                .setPort(spec.port())
+                .setQuotaBytes((long) spec.quotaMib() << MIB_SHIFT)
+                .build()));
+        Poll.until(READY_TIMEOUT, () -> {
+            SurveyResponse survey = spaces.survey().join();
+            return survey.getSpacesList().stream()
+                    .anyMatch(space -> space.getName().equals(name) && isServed(space, survey));
+        });
+    }
+
+    /** Returns whether it is served from its home region, and by all nodes that are up. */
+    private static boolean isServed(SpaceStatus space, SurveyResponse survey) {
+        if (space.getCopies() > 0) {
+            return space.getShardsList().stream()
+                    .allMatch(shard -> SpaceHealthText.isLedFromHome(shard.getGroup())
+                            && SpaceHealthText.activity(shard).isEmpty());
+        }
+        return (space.hasPaxos() || SpaceHealthText.isLedFromHome(space))
+                && SpaceHealthText.nodes(space, ReplicaStatus::getReady).size()
+                        >= survey.getRegionsList().stream()
+                                .mapToInt(RegionStatus::getNodesUp)
+                                .sum();
+    }
+
+    @Override
+    public void delete(Request request, String name) {
+        requireOfClients(name);
+        done(spaces.delete(name));
+    }
+}

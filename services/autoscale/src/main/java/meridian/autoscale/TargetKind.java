@@ -1,0 +1,63 @@
+package meridian.autoscale;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Target;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.api.Declaration;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.EmbeddedKind;
+import meridian.paxos.Content;
+
+/** Autoscaling targets as resources of the administration API. */
+public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
+    public static final TargetKind KIND = new TargetKind();
+
+    static final String REGIONS = "regions";
+
+    private TargetKind() {
+        super("targets", "target", Permissions.SCALE, ScaleApi.Regions.class);
+    }
+
+    @Override
+    public Content content() {
+        return Content.STATELESS;
+    }
+
+    @Override
+    public String section() {
+        return "scale";
+    }
+
+    @Override
+    public ObjectNode schema() {
+        return withoutName(Target.schema());
+    }
+
+    /** An update outside an application inherits no home, and keeps the target's regions. */
+    @Override
+    public EmbeddedFile parse(Declaration declaration) {
+        EmbeddedFile file = EmbeddedFile.of(declaration);
+        Target target = Target.parse(file.text(declaration.name()));
+        return declaration.inherited().home().isEmpty()
+                ? file
+                : file.withDefault(REGIONS, regions(target, declaration.inherited(), declaration.sites()));
+    }
+
+    /** The home comes first, because the first region also serves those without instances. */
+    static List<String> regions(Target target, VoterPlacement placement, List<Site> sites) {
+        Stream<String> others = target.workload() instanceof ProcessSpec && placement.survival() == Survival.REGION
+                ? sites.stream().map(Site::region).sorted()
+                : Stream.empty();
+        return Stream.concat(Stream.of(placement.home()), others).distinct().toList();
+    }
+
+    @Override
+    public void configureDev(ObjectNode section) {
+        section.withObjectProperty("process").put("enabled", true);
+    }
+}

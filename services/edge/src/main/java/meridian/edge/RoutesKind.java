@@ -1,0 +1,61 @@
+package meridian.edge;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.component.api.Declaration;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.EmbeddedKind;
+import meridian.component.api.ResourceKind;
+import meridian.component.api.ResourceKind.Port;
+import meridian.paxos.Content;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.Draft;
+
+/** An application's listeners, services and routes of the gateway, as a resource of the administration API. */
+public final class RoutesKind extends EmbeddedKind<ResourceKind.NoStatus> {
+    public static final RoutesKind KIND = new RoutesKind();
+
+    private RoutesKind() {
+        super("routes", "route set", "", NoStatus.class);
+    }
+
+    @Override
+    public Content content() {
+        return Content.SINGLE;
+    }
+
+    @Override
+    public String section() {
+        return "gateway";
+    }
+
+    @Override
+    public ObjectNode schema() {
+        return Description.of(GatewayFragment::read, "The application's part of the gateway");
+    }
+
+    @Override
+    public EmbeddedFile parse(Declaration declaration) {
+        ConfigFile.readUntrusted(declaration.yaml(), GatewayFragment::read);
+        return EmbeddedFile.of(declaration);
+    }
+
+    @Override
+    public List<Port> ports(Declaration declaration) {
+        Draft<GatewayFragment> draft = ConfigFile.draftUntrusted(declaration.yaml(), GatewayFragment::read);
+        return draft.value().listeners().entrySet().stream()
+                .flatMap(each -> ports(List.of("listeners", each.getKey(), "address"), each.getValue()))
+                .filter(port -> draft.isValid(String.join(".", port.path())))
+                .toList();
+    }
+
+    private static Stream<Port> ports(List<String> path, GatewayListenerConfig config) {
+        Stream<Boolean> transports = config.http3()
+                ? Stream.of(false, true)
+                : Stream.of(config.protocol() == GatewayListenerConfig.Protocol.UDP);
+        return transports.map(udp -> new Port(
+                path, config.listener().address(), udp, config.listener().reusePort()));
+    }
+}

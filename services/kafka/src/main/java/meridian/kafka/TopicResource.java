@@ -1,0 +1,307 @@
+package meridian.kafka;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import meridian.access.Authorizer;
+import meridian.access.Permission.Action;
+import meridian.base.Poll;
+import meridian.cluster.Site;
+import meridian.cluster.Survival;
+import meridian.cluster.VoterPlacement;
+import meridian.component.api.Change;
+import meridian.component.api.Declaration;
+import meridian.component.api.Denials;
+import meridian.component.api.Item;
+import meridian.component.api.Request;
+import meridian.component.api.Resource;
+import meridian.server.Refusal;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Serves {@link TopicKind} with the node's own Kafka client.
+ *
+ * @param admin starts Kafka, and waits for it
+ * @param usualPartitions the brokers' default
+ */
+record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Resource<TopicKind.Spec, TopicKind.Status> {
+    /** Creating a topic is often the first use of Kafka, when one broker responds while others are still starting. */
+    private static final Duration BROKERS_TIMEOUT = Duration.ofMinutes(2);
+
+    private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Returns nothing if the broker does not know the topic. */
+    private static <T> Optional<T> ifExists(@Nullable KafkaFuture<T> response) {
+        KafkaFuture<T> requested = Objects.requireNonNull(response, "asked for");
+        try {
+            return Optional.of(LocalTopics.await(requested));
+        } catch (Refusal e) {
+            if (e.code() == Refusal.Code.NOT_FOUND
+                    || (requested.state() == Future.State.FAILED
+                            && requested.exceptionNow() instanceof InvalidTopicException)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public TopicKind kind() {
+        return TopicKind.KIND;
+    }
+
+    /** As in Kafka's protocol, a producer sees its topic. */
+    @Override
+    public Optional<String> denial(Authorizer user, Use use, String name) {
+        return Resource.super
+                .denial(user, use, name)
+                .filter(_ -> use != Use.SEE
+                        || Denials.of(user, kind().permission(), Action.WRITE, name)
+                                .isPresent());
+    }
+
+    @Override
+    public Collection<String> names() {
+        return LocalTopics.await(admin.get().listTopics().names());
+    }
+
+    @Override
+    public Optional<TopicKind.Spec> find(String name) {
+        return read(List.of(name)).stream().findFirst().map(Topic::spec);
+    }
+
+    /** The request may reach another broker than the last one, which learns of a new topic a moment later. */
+    @Override
+    public TopicKind.Status status(Request request, String name) {
+        List<Topic> found = new ArrayList<>();
+        Poll.until(METADATA_TIMEOUT, () -> found.addAll(read(List.of(name))));
+        return found.stream()
+                .findFirst()
+                .orElseThrow(() -> Refusal.notFound("topic", name))
+                .statusFor(request);
+    }
+
+    @Override
+    public List<Item<TopicKind.Status>> describe(Request request, List<String> names) {
+        return read(names).stream()
+                .map(topic -> kind().item(topic.name, topic.spec(), topic.statusFor(request)))
+                .toList();
+    }
+
+    /** @param regions of the replicas of each partition; empty for the replica of a broker that was removed */
+    private record Topic(String name, TopicKind.Status status, List<List<String>> regions) {
+        TopicKind.Spec spec() {
+            List<String> homes = regions.stream().map(List::getFirst).distinct().toList();
+            Survival worst =
+                    Collections.min(regions.stream().map(Topic::survival).toList());
+            return new TopicKind.Spec(
+                    homes.size() == 1 ? homes.getFirst() : "", worst.word(), regions.size(), true, status.settings());
+        }
+
+        TopicKind.Status statusFor(Request request) {
+            return request.may("topic", Action.READ, name)
+                    ? status
+                    : new TopicKind.Status(status.partitions(), Map.of());
+        }
+
+        private static Survival survival(List<String> replicas) {
+            if (replicas.size() < VoterPlacement.DOMAINS) {
+                return Survival.NONE;
+            }
+            return Set.copyOf(replicas).size() < VoterPlacement.DOMAINS ? Survival.ZONE : Survival.REGION;
+        }
+    }
+
+    private List<Topic> read(List<String> names) {
+        Admin kafka = admin.get();
+        var descriptions = kafka.describeTopics(names).topicNameValues();
+        var configs = kafka.describeConfigs(
+                        names.stream().map(TopicResource::configOf).toList())
+                .values();
+        Map<Integer, Site> sites = LocalTopics.await(Rack.ofBrokers(kafka));
+        return names.stream()
+                .flatMap(name -> ifExists(descriptions.get(name))
+                        .flatMap(topic ->
+                                ifExists(configs.get(configOf(name))).map(config -> topic(topic, config, sites)))
+                        .stream())
+                .toList();
+    }
+
+    private static Topic topic(TopicDescription topic, Config config, Map<Integer, Site> sites) {
+        Map<String, String> own = new TreeMap<>();
+        config.entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .forEach(entry -> own.put(entry.name(), entry.value()));
+        List<TopicKind.Partition> partitions = topic.partitions().stream()
+                .map(each -> new TopicKind.Partition(
+                        each.partition(),
+                        each.leader() == null ? null : each.leader().id(),
+                        ids(each.replicas()),
+                        ids(each.isr())))
+                .toList();
+        List<List<String>> regions = topic.partitions().stream()
+                .map(each -> each.replicas().stream()
+                        .map(broker -> sites.getOrDefault(broker.id(), Rack.siteOf(broker))
+                                .region())
+                        .toList())
+                .toList();
+        return new Topic(topic.name(), new TopicKind.Status(partitions, own), regions);
+    }
+
+    private static List<Integer> ids(List<Node> brokers) {
+        return brokers.stream().map(Node::id).toList();
+    }
+
+    private static ConfigResource configOf(String topic) {
+        return new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    }
+
+    @Override
+    public TopicKind.Spec complete(TopicKind.Spec wanted, Optional<TopicKind.Spec> current) {
+        int partitions = Optional.ofNullable(wanted.partitions())
+                .or(() -> current.map(TopicKind.Spec::partitions))
+                .orElse(usualPartitions);
+        Map<String, String> settings = new HashMap<>(wanted.settings());
+        // An existing topic also survives nothing if it has the only broker of a small cluster.
+        if (wanted.placement().survival() == Survival.NONE
+                && current.stream().allMatch(old -> ReplicationFactor.isSingleReplica(old.settings()))) {
+            TopicKind.SINGLE_REPLICA.forEach(settings::putIfAbsent);
+        }
+        return new TopicKind.Spec(wanted.home(), wanted.survive(), partitions, wanted.fsync(), settings);
+    }
+
+    private static int partitions(TopicKind.Spec spec) {
+        return Objects.requireNonNull(spec.partitions(), "set by complete");
+    }
+
+    @Override
+    public void check(Request request, Change<TopicKind.Spec> change) {
+        change.current()
+                .ifPresent(current -> Declaration.require(
+                        partitions(change.wanted()) >= partitions(current),
+                        "it has " + current.partitions() + " partitions, and their number cannot decrease"));
+        execute(change, true);
+    }
+
+    @Override
+    public void apply(Request request, Change<TopicKind.Spec> change) {
+        execute(change, false);
+    }
+
+    private void execute(Change<TopicKind.Spec> change, boolean validateOnly) {
+        if (change.current().isEmpty()) {
+            create(change, new CreateTopicsOptions().validateOnly(validateOnly));
+            return;
+        }
+        TopicKind.Spec current = change.current().get();
+        Map<String, AlterConfigOp> changes = new HashMap<>();
+        current.allSettings()
+                .forEach((key, value) ->
+                        changes.put(key, new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.DELETE)));
+        change.wanted()
+                .allSettings()
+                .forEach((key, value) ->
+                        changes.put(key, new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
+        LocalTopics.await(admin.get()
+                .incrementalAlterConfigs(
+                        Map.of(configOf(change.name()), changes.values()),
+                        new AlterConfigsOptions().validateOnly(validateOnly))
+                .all());
+        if (!validateOnly) {
+            place(change.name(), current, change.wanted());
+        }
+    }
+
+    /** Without a placement of the user's, Kafka spreads the leaders and the replicas. */
+    private void create(Change<TopicKind.Spec> change, CreateTopicsOptions options) {
+        TopicKind.Spec spec = change.wanted();
+        Map<String, String> settings = spec.allSettings();
+
+        NewTopic topic = change.placed()
+                ? new NewTopic(change.name(), HomeAssignment.assign(admin.get(), spec.placement(), partitions(spec)))
+                : new NewTopic(change.name(), Optional.of(partitions(spec)), Optional.empty());
+        List<KafkaFuture<Void>> attempts = new ArrayList<>();
+        Poll.until(BROKERS_TIMEOUT, () -> {
+            attempts.clear();
+            attempts.add(admin.get()
+                    .createTopics(List.of(topic.configs(settings)), options.timeoutMs((int) BROKERS_TIMEOUT.toMillis()))
+                    .all());
+            return attempts.getFirst()
+                    .toCompletionStage()
+                    .handle((_, error) -> !lacksBrokers(error))
+                    .toCompletableFuture()
+                    .join();
+        });
+        LocalTopics.await(attempts.getFirst());
+    }
+
+    private static boolean lacksBrokers(@Nullable Throwable error) {
+        return error != null && (error instanceof InvalidReplicationFactorException || lacksBrokers(error.getCause()));
+    }
+
+    /** Adds partitions where the others are, or moves all to another home. */
+    private void place(String name, TopicKind.Spec current, TopicKind.Spec wanted) {
+        Admin kafka = admin.get();
+        int before = partitions(current);
+        int total = partitions(wanted);
+        boolean moves = !wanted.home().equals(current.home());
+        if (total == before && !moves) {
+            return;
+        }
+        Optional<SortedMap<Integer, List<Integer>>> replicas = moves
+                ? Optional.of(HomeAssignment.assign(kafka, wanted.placement(), total))
+                : read(List.of(name)).stream()
+                        .findFirst()
+                        .flatMap(topic -> HomeAssignment.like(
+                                        topic.regions,
+                                        List.copyOf(LocalTopics.await(
+                                                kafka.describeCluster().nodes())))
+                                .map(home -> home.replicas(
+                                        total, topic.regions.getFirst().size())));
+        if (total > before) {
+            NewPartitions added = replicas.map(all -> NewPartitions.increaseTo(
+                            total, List.copyOf(all.tailMap(before).values())))
+                    .orElseGet(() -> NewPartitions.increaseTo(total));
+            LocalTopics.await(kafka.createPartitions(Map.of(name, added)).all());
+        }
+        if (moves) {
+            Map<TopicPartition, Optional<NewPartitionReassignment>> all = new HashMap<>();
+            replicas.orElseThrow()
+                    .forEach((partition, brokers) -> all.put(
+                            new TopicPartition(name, partition), Optional.of(new NewPartitionReassignment(brokers))));
+            LocalTopics.await(kafka.alterPartitionReassignments(all).all());
+        }
+    }
+
+    @Override
+    public void delete(Request request, String name) {
+        LocalTopics.await(admin.get().deleteTopics(List.of(name)).all());
+    }
+}
