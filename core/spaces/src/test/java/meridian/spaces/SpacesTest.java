@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -127,8 +128,11 @@ class SpacesTest {
 
     @Test
     void the_leader_of_the_default_space_moves_to_its_home() {
-        String home =
-                cluster.node(EU).store().group().leader().orElseThrow().name().equals("n3") ? "eu" : "ap";
+        // An earlier test may have left an election in progress.
+        String leader = await("a leader", () -> cluster.node(EU).store().group().leader(), Optional::isPresent)
+                .orElseThrow()
+                .name();
+        String home = leader.equals("n3") ? "eu" : "ap";
 
         done(() -> spaces(EU).setHome(Spaces.DEFAULT, home));
 
