@@ -1,12 +1,9 @@
 package meridian.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NegotiationType;
@@ -186,7 +183,7 @@ final class RemoteOptions implements Remote {
         AtomicReference<ManagedChannel> opened = new AtomicReference<>();
         Supplier<ManagedChannel> transport =
                 () -> opened.updateAndGet(open -> open == null ? open(address, tls) : open);
-        Channel channel = tls.isPresent() ? lazy(address, transport) : new SingleCalls(address, transport);
+        Channel channel = tls.isPresent() ? transport.get() : new SingleCalls(address, transport);
         try {
             return work.apply(address, channel);
         } catch (StatusRuntimeException e) {
@@ -194,21 +191,6 @@ final class RemoteOptions implements Remote {
         } finally {
             Optional.ofNullable(opened.get()).ifPresent(ManagedChannel::shutdownNow);
         }
-    }
-
-    /** A command that uses only the administration API does not load gRPC's transport. */
-    private static Channel lazy(Address address, Supplier<ManagedChannel> transport) {
-        return new Channel() {
-            @Override
-            public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-                return transport.get().newCall(method, options);
-            }
-
-            @Override
-            public String authority() {
-                return address.toString();
-            }
-        };
     }
 
     private static SSLSocketFactory sockets(ClientTls files) {
