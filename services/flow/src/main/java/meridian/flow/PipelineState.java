@@ -3,7 +3,7 @@ package meridian.flow;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
 
-/** What {@code flow show} shows. */
+/** The state of a pipeline, as {@code flow show} reports it. */
 public enum PipelineState {
     /** No node has been assigned, or its node does not respond. */
     PENDING,

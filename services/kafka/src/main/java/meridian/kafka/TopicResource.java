@@ -77,7 +77,7 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
         return TopicKind.KIND;
     }
 
-    /** As in Kafka's protocol, a producer sees its topic. */
+    /** Lets a user who may only write to a topic see it, as Kafka's own authorizer does. */
     @Override
     public Optional<String> denial(Authorizer user, Use use, String name) {
         return Resource.super

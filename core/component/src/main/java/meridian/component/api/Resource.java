@@ -14,7 +14,7 @@ import meridian.server.Refusal;
  * <p>Errors are a {@link Refusal}, or an {@link IllegalArgumentException} with one problem per line.
  */
 public interface Resource<S, T> {
-    /** What a caller wants to do with a resource. */
+    /** The kinds of access to a resource, which {@link #denial} authorizes separately. */
     enum Use {
         /** Sees its name and its status. */
         SEE,
@@ -25,7 +25,7 @@ public interface Resource<S, T> {
 
     ResourceKind<S, T> kind();
 
-    /** By default, reading needs the permission {@code read} of the kind, and a change needs {@code admin}. */
+    /** Returns why the user lacks this access. By default reading needs {@code read}, and a change {@code admin}. */
     default Optional<String> denial(Authorizer user, Use use, String name) {
         boolean reads = use == Use.SEE || use == Use.READ_SPEC;
         return kind().permission().isEmpty()

@@ -21,7 +21,7 @@ import meridian.server.config.InvalidConfigException;
 import meridian.server.config.YamlTree;
 import org.jspecify.annotations.Nullable;
 
-/** What is the same for all kinds of resources: authorization, paging, preconditions, locking and the audit log. */
+/** Serves the requests for one {@link Resource}, with authorization, paging, preconditions, locks and auditing. */
 public final class ResourceHandler<S, T> {
     static final int PAGE_MAX = 500;
 

@@ -30,7 +30,7 @@ public abstract class ResourceKind<S, T> {
     private final String permission;
     private final Class<T> status;
 
-    /** What deleting a resource means. */
+    /** Says whether a resource holds data, which decides how it may be deleted. */
     public enum Content {
         /** It holds data, so deleting it needs a confirmation, and {@code apply} does so only on request. */
         DATA,
