@@ -4,20 +4,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Disk;
-import meridian.command.Failure;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.kafka.security.PasswordCheck;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -87,27 +80,5 @@ final class KafkaOptions {
                 .map(each -> login ? new Address(each.host(), each.port() + 1) : each)
                 .map(Address::toString)
                 .collect(Collectors.joining(","));
-    }
-
-    Admin admin() {
-        return Admin.create(settings());
-    }
-
-    /** @throws Failure with Kafka's error */
-    static <T> T get(@Nullable KafkaFuture<T> response) {
-        try {
-            return Objects.requireNonNull(response, "asked for").get();
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            if (cause instanceof TimeoutException) {
-                throw new Failure("Kafka did not respond in time: see meridian status.", cause);
-            }
-            throw new Failure(
-                    cause instanceof KafkaException ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
-                    cause);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new Failure("Interrupted.", e);
-        }
     }
 }
