@@ -30,7 +30,7 @@ done
 etcdctl_as_root $n2 role revoke-permission reader --prefix=true app/
 for node in $n1 $n2 $n3; do refused 'permission denied' etcdctl_as_anna $node get app/color; done
 MERIDIAN_PASSWORD=hunter2 ./meridian user list --user root
-./meridian audit --refused --user anna --output json | grep -q '"reason" : "etcdserver: permission denied"'
+MERIDIAN_PASSWORD=hunter2 ./meridian audit --refused --of anna --user root --output json | grep -q '"reason" : "etcdserver: permission denied"'
 token=$(MERIDIAN_PASSWORD=annas ./meridian token create --user anna --name ci)
 for node in $n1 $n2 $n3; do
   MERIDIAN_TOKEN=$token ./meridian member list --endpoints $node

@@ -69,7 +69,7 @@ with ThreadPoolExecutor(4) as threads:
     puts = threads.submit(put_until, done)
     start = time.monotonic()
     try:
-        command = ["./meridian", "kv", "del", "--prefix", "k/", "--space", SPACE]
+        command = ["./meridian", "kv", "del", "--yes", "--prefix", "k/", "--space", SPACE]
         assert int(subprocess.check_output(command)) == KEYS
         seconds = time.monotonic() - start
         for response in wide:

@@ -131,7 +131,7 @@ def stall_postgres():
         os.kill(pid, signal.SIGCONT)
     last = -int(sql("SELECT min(id) FROM entries")[0])
     until("the join has caught up", lambda: max(ids("pairs")) > last + 50 * BATCH)
-    meridian("flow stop join")
+    meridian("flow stop join --yes")
     found = violations(range(1, last + 1), [each for each in ids("pairs") if each <= last])
     assert not found, f"pairs: {found}"
 
@@ -196,7 +196,7 @@ def main():
     written = events + entries
     total = f'"records":{len(written)},"ids":{sum(written)}}}'
     until("the table has the total", lambda: sql("SELECT records, ids FROM total") == [f"{len(written)}|{sum(written)}"])
-    meridian("flow stop ledger")
+    meridian("flow stop ledger --yes")
     assert total in meridian("kv get total/all")
     assert total in run("redis-cli", "--tls", "--cacert", CA, "--cert", ROOT + ".crt", "--key", ROOT + ".key", "get", "total:all")
     meridian("flow run -", text=READ_BACK)

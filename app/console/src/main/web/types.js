@@ -1,5 +1,5 @@
 // Writes src/api.ts: a TypeScript type for each schema of the administration API's OpenAPI document.
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 
 function typeOf(schema) {
   return plainTypeOf(schema) + (schema.nullable ? " | null" : "");
@@ -18,5 +18,8 @@ function plainTypeOf({ $ref, allOf, oneOf, enum: choices, type, items, propertie
 }
 
 const { schemas } = JSON.parse(await readFile("openapi.json", "utf8")).components;
+for (const file of await readdir(".")) {
+  if (file.endsWith(".schemas.json")) Object.assign(schemas, JSON.parse(await readFile(file, "utf8")));
+}
 const types = Object.entries(schemas).map(([name, schema]) => `export type ${name} = ${typeOf(schema)};\n`);
 await writeFile("src/api.ts", types.join(""));

@@ -74,6 +74,28 @@ async function main(): Promise<void> {
     { min: 1, max: 1, process: { command: ["sleep", "600"], health: "none" } },
     kindOf(new api.TargetsApi(configuration), "targets", "targetSpec"),
   );
+  await create<api.RoleSpec>(
+    "roles",
+    "reader",
+    { grants: [{ action: "read", on: "topic", resource: "orders" }] },
+    kindOf(new api.RolesApi(configuration), "roles", "roleSpec"),
+  );
+  await create<api.UserSpec>("users", "anna", { roles: ["reader"], password: "secret" }, kindOf(new api.UsersApi(configuration), "users", "userSpec"));
+  await create<api.ConnectionSpec>(
+    "connections",
+    "crm",
+    { url: "https://crm.example", header: "X-Api-Key", secret: "key" },
+    kindOf(new api.ConnectionsApi(configuration), "connections", "connectionSpec"),
+  );
+  await create<api.ViewSpec>("views", "cards", { sql: "select 1 card", masks: { card: "hash" } }, kindOf(new api.ViewsApi(configuration), "views", "viewSpec"));
+  await create<api.SavedQuerySpec>(
+    "saved-queries",
+    "all",
+    { sql: "from cards", chart: "bar" },
+    kindOf(new api.SavedQueriesApi(configuration), "savedQueries", "savedQuerySpec"),
+  );
+  await create<api.DashboardSpec>("dashboards", "board", { queries: ["all"] }, kindOf(new api.DashboardsApi(configuration), "dashboards", "dashboardSpec"));
+
   for (const [plural, name, kind] of created.reverse()) {
     await kind.remove(name);
     if (await isListed(kind, name)) throw new Error(`${plural}/${name} is still listed`);

@@ -1,5 +1,6 @@
 import { useRef, useState } from "preact/hooks";
-import { get } from "@console/node";
+import type { KafkaMessages as MessagePage, Message } from "@console/api";
+import { get, pathOf } from "@console/node";
 import { Command, Empty, Facts, Search, Section } from "@console/pieces/pieces";
 import { type Column, Listing } from "@console/pieces/table";
 import { useDebounced, usePolled } from "@console/request";
@@ -8,23 +9,6 @@ import { exactly, shell } from "@console/text";
 const TAIL_INTERVAL = 1000;
 const SHOWN = 100;
 const PREVIEW_LENGTH = 160;
-
-interface Message {
-  partition: number;
-  offset: number;
-  timestamp: number;
-  key: string | null;
-  value: string | null;
-  headers: Record<string, string>;
-  truncated: boolean;
-}
-
-interface MessagePage {
-  messages: Message[];
-  older: string;
-  newer: string;
-  incomplete: boolean;
-}
 
 const preview = (text: string | null) =>
   text === null ? <span class="dim">null</span> : <code>{text.length > PREVIEW_LENGTH ? `${text.slice(0, PREVIEW_LENGTH)}…` : text}</code>;
@@ -56,7 +40,7 @@ export function Messages({ topic }: { topic: string }) {
   async function load(signal: AbortSignal): Promise<MessagePage> {
     // The polls of one live tail share their signal.
     const earlier = last.current?.signal === signal ? last.current.page : undefined;
-    const page = await get<MessagePage>("kafka/messages", { name: topic, search, before, after: earlier?.newer }, signal);
+    const page = await get<MessagePage>(`${pathOf("topics", topic)}/messages`, { search, before, after: earlier?.newer }, signal);
     page.messages = [...page.messages, ...(earlier?.messages ?? [])].slice(0, SHOWN);
     last.current = { signal, page };
     return page;

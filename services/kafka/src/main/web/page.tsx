@@ -1,7 +1,10 @@
-import { useRequest } from "@console/request";
+import type { KafkaPartition as Partition, Topic } from "@console/api";
+import { cluster } from "@console/live";
+import { list } from "@console/node";
+import { usePolled } from "@console/request";
 import type { PageOf } from "@console/pages";
 import { Problems } from "@console/pieces/summary";
-import { Command, Empty, Facts, Mark, Section, ErrorNotice } from "@console/pieces/pieces";
+import { Command, Empty, Facts, Mark, Section } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
 import { count, shell } from "@console/text";
@@ -10,28 +13,10 @@ import { Messages } from "./messages";
 
 const REFRESH = 5000;
 
-interface Topic {
-  name: string;
-  partitions: number;
-  replicas: number;
-  messages?: number;
-  underReplicated?: number;
-  internal?: boolean;
-}
-
-interface Partition {
-  partition: number;
-  leader: string | number | null;
-  replicas: (string | number)[];
-  inSync: (string | number)[];
-  begin?: number;
-  end?: number;
-}
-
-interface TopicDetails {
-  partitions: Partition[];
-  settings?: { key: string; value: string }[];
-}
+const partitionsOf = (topic: Topic) => topic.status?.partitions ?? [];
+const underReplicated = (topic: Topic) => partitionsOf(topic).filter((each) => each.inSync.length < each.replicas.length).length;
+const replicas = (topic: Topic) => partitionsOf(topic)[0]?.replicas.length ?? 0;
+const messages = (topic: Topic) => partitionsOf(topic).reduce((sum, each) => sum + (each.end ?? NaN) - (each.begin ?? NaN), 0);
 
 const COLUMNS: Column<Topic>[] = [
   {
@@ -40,24 +25,24 @@ const COLUMNS: Column<Topic>[] = [
     by: (topic) => topic.name,
     cell: (topic) => (
       <>
-        <Mark state={topic.underReplicated ? "look" : "well"} />
+        <Mark state={underReplicated(topic) ? "look" : "well"} />
         <a href={link("kafka", { topic: topic.name })}>{topic.name}</a>
       </>
     ),
   },
   {
     title: "State",
-    by: (topic) => topic.underReplicated ?? 0,
+    by: underReplicated,
     cell: (topic) =>
-      topic.underReplicated ? <span class="is-warn">{topic.underReplicated} under-replicated partitions</span> : "",
+      underReplicated(topic) ? <span class="is-warn">{underReplicated(topic)} under-replicated partitions</span> : "",
   },
-  { title: "Partitions", class: "n", by: (topic) => topic.partitions, cell: (topic) => count(topic.partitions) },
-  { title: "Replicas", class: "n mid", by: (topic) => topic.replicas, cell: (topic) => topic.replicas },
+  { title: "Partitions", class: "n", by: (topic) => partitionsOf(topic).length, cell: (topic) => count(partitionsOf(topic).length) },
+  { title: "Replicas", class: "n mid", by: replicas, cell: replicas },
   {
     title: "Messages",
     class: "n",
-    by: (topic) => topic.messages ?? 0,
-    cell: (topic) => topic.messages !== undefined && count(topic.messages),
+    by: (topic) => messages(topic) || 0,
+    cell: (topic) => messages(topic) >= 0 && count(messages(topic)),
   },
 ];
 
@@ -72,22 +57,20 @@ const PARTITIONS: Column<Partition>[] = [
       return lacking.length > 0 && <span class="is-warn">{lacking.join(", ")}</span>;
     },
   },
-  { title: "Start offset", class: "n mid", cell: (each) => each.begin !== undefined && count(each.begin) },
-  { title: "End offset", class: "n mid", cell: (each) => each.end !== undefined && count(each.end) },
+  { title: "Start offset", class: "n mid", cell: (each) => each.begin !== null && count(each.begin) },
+  { title: "End offset", class: "n mid", cell: (each) => each.end !== null && count(each.end) },
 ];
 
 function Details({ topic }: { topic: Topic }) {
-  const requested = useRequest<TopicDetails>("kafka/topic", { name: topic.name }, REFRESH);
   return (
     <>
-      <ErrorNotice requested={requested} />
       <Table
         name="Partitions"
         columns={PARTITIONS}
-        rows={requested.value?.partitions}
+        rows={partitionsOf(topic)}
         id={(each) => String(each.partition)}
       />
-      <Facts facts={(requested.value?.settings ?? []).map(({ key, value }) => [key, <code>{value}</code>] as const)} />
+      <Facts facts={Object.entries(topic.status?.settings ?? {}).map(([key, value]) => [key, <code>{value}</code>] as const)} />
       <Command text={`meridian kafka topic consume ${shell(topic.name)} --count 10`} />
     </>
   );
@@ -104,9 +87,11 @@ function Topics() {
 }
 
 function AllTopics() {
-  const requested = useRequest<{ topics: Topic[] }>("kafka/topics", {}, REFRESH);
-  // Kafka starts with its first client; opening this page does not start it.
-  if (requested.error?.status === 404) {
+  // Kafka starts with its first client, and listing its topics would be one.
+  const state = cluster.value?.nodes.find((node) => node.id === cluster.value?.seenFrom)?.components?.kafka?.state;
+  const isUnused = state === "idle" || state === "disabled";
+  const requested = usePolled(state && !isUnused ? "topics" : undefined, (signal) => list<Topic>("topics", signal), REFRESH);
+  if (isUnused) {
     return (
       <Empty title="Kafka is not in use yet" command="meridian kafka topic create orders">
         It starts when a client connects. Create the first topic:
@@ -114,12 +99,12 @@ function AllTopics() {
     );
   }
   return (
-    <Section title="Topics" about={requested.value && count(requested.value.topics.filter((topic) => !topic.internal).length)}>
+    <Section title="Topics" about={requested.value && count(requested.value.length)}>
       <Listing
         name="Topics"
         requested={requested}
         columns={COLUMNS}
-        rows={(value) => value.topics.filter((topic) => !topic.internal)}
+        rows={(value) => value}
         id={(topic) => topic.name}
         more={(topic) => <Details topic={topic} />}
         empty={

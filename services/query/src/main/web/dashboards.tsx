@@ -1,4 +1,5 @@
-import { pathOf, send } from "@console/node";
+import type { Dashboard, QuerySaved, SavedQuery } from "@console/api";
+import { list, pathOf, send } from "@console/node";
 import { useState } from "preact/hooks";
 import { Empty, ErrorNotice, Section, Select } from "@console/pieces/pieces";
 import { go, link, place } from "@console/place";
@@ -7,27 +8,29 @@ import { clock, duration } from "@console/text";
 import { confirmDelete, ROWS_MAX, run } from "./api";
 import { SaveForm } from "./form";
 import { Result } from "./result";
-import type { Dashboard, Saved } from "./types";
+import type { ChartType } from "./types";
 
 const open = (name?: string) => go("query", { show: "dashboards", name });
 
-function Panel({ query, refresh }: { query: Saved; refresh: number }) {
+const refreshSeconds = (dashboard: Dashboard | undefined) => parseInt(dashboard?.spec?.refresh ?? "60s");
+
+function Panel({ query, refresh }: { query: QuerySaved; refresh: number }) {
   const result = usePolled(query.sql, (signal) => run(query.sql, ROWS_MAX, signal), refresh);
   return (
     <Section class="w6" title={<a href={link("query", { name: query.name })}>{query.name}</a>} end={<span class="dim">{result.value ? clock(result.at) : !result.error && "running…"}</span>}>
       <ErrorNotice requested={result} />
-      {result.value && <Result table={result.value} chart={query.chart} rows={10} />}
+      {result.value && <Result table={result.value} chart={query.chart.toLowerCase() as ChartType} rows={10} />}
     </Section>
   );
 }
 
-function Settings({ dashboard, queries, saved }: { dashboard: Dashboard | undefined; queries: Saved[]; saved: () => void }) {
+function Settings({ dashboard, queries, saved }: { dashboard: Dashboard | undefined; queries: SavedQuery[]; saved: () => void }) {
   async function save(name: string, fields: FormData): Promise<void> {
-    await send("PUT", pathOf("dashboards", name), { queries: fields.getAll("query"), refreshSeconds: Number(fields.get("refresh")) });
+    await send("PUT", pathOf("dashboards", name), { queries: fields.getAll("query"), refresh: `${fields.get("refresh")}s` });
     saved();
     open(name);
   }
-  const included = dashboard?.queries ?? [];
+  const included = dashboard?.spec?.queries ?? [];
   return (
     <Section title={dashboard ? `Edit ${dashboard.name}` : "New dashboard"} about="Choose its saved queries">
       <SaveForm name={dashboard?.name ?? ""} save={save}>
@@ -38,16 +41,29 @@ function Settings({ dashboard, queries, saved }: { dashboard: Dashboard | undefi
         ))}
         <label class="end">
           Refresh in seconds
-          <input class="field" type="number" name="refresh" min={1} max={86_400} defaultValue={String(dashboard?.refreshSeconds ?? 60)} />
+          <input class="field" type="number" name="refresh" min={1} max={86_400} defaultValue={String(refreshSeconds(dashboard))} />
         </label>
       </SaveForm>
     </Section>
   );
 }
 
+function Panels({ dashboard }: { dashboard: Dashboard }) {
+  const queries = useRequest<QuerySaved[]>(`${pathOf("dashboards", dashboard.name)}/queries`);
+  if (!queries.value) return <ErrorNotice requested={queries} />;
+  return (
+    <div class="grid">
+      {dashboard.spec?.queries?.map((name) => {
+        const query = queries.value?.find((each) => each.name === name);
+        return query ? <Panel key={name} query={query} refresh={refreshSeconds(dashboard) * 1000} /> : <Empty key={name} title={`Query ${name} was deleted`} />;
+      })}
+    </div>
+  );
+}
+
 export function Dashboards() {
-  const dashboards = useRequest<Dashboard[]>("v1/dashboards");
-  const saved = useRequest<Saved[]>("v1/saved-queries");
+  const dashboards = usePolled("dashboards", (signal) => list<Dashboard>("dashboards", signal));
+  const saved = usePolled("queries", (signal) => list<SavedQuery>("saved-queries", signal));
   const [editing, setEditing] = useState<"New" | "Edit">();
   const queries = saved.value;
   if (!dashboards.value || !queries) return <ErrorNotice requested={dashboards.error ? dashboards : saved} />;
@@ -63,7 +79,7 @@ export function Dashboards() {
     <>
       <div class="bar">
         <Select name="Dashboard" options={dashboards.value.map(({ name }) => name)} chosen={chosen.name} choose={open} />
-        <span class="live">refreshes every {duration(chosen.refreshSeconds * 1000)}</span>
+        <span class="live">refreshes every {duration(refreshSeconds(chosen) * 1000)}</span>
         <div class="end">
           {(["New", "Edit"] as const).map((action) => (
             <button key={action} type="button" class="btn" aria-pressed={editing === action} onClick={() => setEditing(editing === action ? undefined : action)}>
@@ -76,12 +92,7 @@ export function Dashboards() {
         </div>
       </div>
       {editing && settings}
-      <div class="grid">
-        {chosen.queries.map((name) => {
-          const query = queries.find((each) => each.name === name);
-          return query ? <Panel key={name} query={query} refresh={chosen.refreshSeconds * 1000} /> : <Empty key={name} title={`Query ${name} was deleted`} />;
-        })}
-      </div>
+      <Panels key={`${chosen.name} ${chosen.version}`} dashboard={chosen} />
     </>
   );
 }

@@ -1,4 +1,6 @@
 import { useRef, useState } from "preact/hooks";
+import type { View } from "@console/api";
+import { list } from "@console/node";
 import { useDebounced, usePolled, useRequest } from "@console/request";
 import { run } from "./api";
 import { quote, sourcesOf, type Word, wordAtEnd } from "./completion";
@@ -21,7 +23,7 @@ function columnsOf(url: string): Promise<ResultColumn[]> {
 }
 
 function useSuggestions(sql: string, word: Word | undefined): ResultColumn[] {
-  const views = useRequest<{ name: string; columns: ResultColumn[] }[]>("v1/views").value ?? [];
+  const views = usePolled("views", (signal) => list<View>("views", signal)).value ?? [];
   const folder = word?.prefix.match(/^s3:\/\/.+\//)?.[0] ?? "";
   const sources = useRequest<string[]>("v1/queries/sources", { prefix: folder }).value ?? [];
   const used = useDebounced(word?.isSource ? "" : sourcesOf(sql).join("\n")).split("\n");
@@ -31,7 +33,7 @@ function useSuggestions(sql: string, word: Word | undefined): ResultColumn[] {
   const prefix = word.prefix.toLowerCase();
   const all = word.isSource
     ? sources.filter((name) => name.toLowerCase().includes(prefix)).map((name) => ({ name, type: "" }))
-    : [...columns, ...views.filter(({ name }) => used.includes(name)).map((view) => view.columns)]
+    : [...columns, ...views.filter(({ name }) => used.includes(name)).map((view) => view.status?.columns ?? [])]
         .flat()
         .filter(({ name }) => name.toLowerCase().startsWith(prefix));
   return [...new Map(all.map((each) => [each.name, each])).values()].filter(({ name }) => name !== word.prefix).slice(0, SUGGESTIONS_MAX);

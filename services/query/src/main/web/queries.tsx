@@ -1,21 +1,22 @@
-import { pathOf, send } from "@console/node";
+import type { SavedQuery as Saved } from "@console/api";
+import { list, pathOf, send } from "@console/node";
 import { useState } from "preact/hooks";
 import { Choice, ErrorNotice, Notice, Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { link, place } from "@console/place";
-import { usePolled, useRequest } from "@console/request";
+import { usePolled } from "@console/request";
 import { duration, several } from "@console/text";
 import { confirmDelete, ROWS_MAX, run } from "./api";
 import { Editor } from "./editor";
 import { SaveForm } from "./form";
 import { Result } from "./result";
-import type { ChartType, Saved, Stage } from "./types";
+import type { ChartType, Stage } from "./types";
 
 const CHARTS = [
-  ["TABLE", "Table"],
-  ["LINE", "Line"],
-  ["BAR", "Bar"],
-  ["SCATTER", "Scatter"],
+  ["table", "Table"],
+  ["line", "Line"],
+  ["bar", "Bar"],
+  ["scatter", "Scatter"],
 ] as const;
 
 /** The query is canceled when this is removed. */
@@ -46,8 +47,8 @@ function Execution({ sql, started, chart, cancel }: { sql: string; started: numb
 }
 
 function Workbench({ query, saved }: { query: Saved | undefined; saved: () => void }) {
-  const [sql, setSql] = useState(query?.sql ?? "");
-  const [chart, setChart] = useState<ChartType>(query?.chart ?? "TABLE");
+  const [sql, setSql] = useState(query?.spec?.sql ?? "");
+  const [chart, setChart] = useState<ChartType>(query?.spec?.chart ?? "table");
   const [execution, execute] = useState(query && { sql, started: Date.now() });
   const submit = () => execute({ sql, started: Date.now() });
   return (
@@ -66,12 +67,12 @@ function Workbench({ query, saved }: { query: Saved | undefined; saved: () => vo
 }
 
 export function Queries() {
-  const saved = useRequest<Saved[]>("v1/saved-queries");
+  const saved = usePolled("queries", (signal) => list<Saved>("saved-queries", signal));
   const chosen = saved.value?.find(({ name }) => name === place.value.query.get("name"));
   const columns: Column<Saved>[] = [
     { title: "Name", class: "name", cell: ({ name }) => <a href={link("query", { name })}>{name}</a> },
-    { title: "Chart", cell: ({ chart }) => chart.toLowerCase() },
-    { title: "SQL", class: "name mid", cell: ({ sql }) => <code>{sql.slice(0, 200)}</code> },
+    { title: "Chart", cell: ({ spec }) => spec?.chart },
+    { title: "SQL", class: "name mid", cell: ({ spec }) => <code>{spec?.sql.slice(0, 200)}</code> },
     {
       title: "Actions",
       class: "n",

@@ -42,7 +42,7 @@ export function Result({ table, chart, rows }: { table: ResultTable; chart: Char
   if (table.rows.length === 0) return <Empty title="No rows" />;
   return (
     <>
-      {chart === "TABLE" ? <Rows table={table} step={rows} /> : <Drawn {...plot(table, chart.toLowerCase() as Plot["type"])} />}
+      {chart === "table" ? <Rows table={table} step={rows} /> : <Drawn {...plot(table, chart.toLowerCase() as Plot["type"])} />}
       {table.truncated && <p class="note is-warn">The result is truncated after {count(table.rows.length)} rows.</p>}
     </>
   );

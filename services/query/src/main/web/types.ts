@@ -1,4 +1,4 @@
-import type { QuerySaved, QueryDashboard, AnalysisStage } from "@console/api";
+import type { AnalysisStage, SavedQuerySpec } from "@console/api";
 export interface ResultColumn {
   name: string;
   type: string;
@@ -10,11 +10,7 @@ export interface ResultTable {
   truncated: boolean;
 }
 
-export type ChartType = "TABLE" | "LINE" | "BAR" | "SCATTER";
-
-export type Saved = QuerySaved;
-
-export type Dashboard = QueryDashboard;
+export type ChartType = NonNullable<SavedQuerySpec["chart"]>;
 
 export type Stage = AnalysisStage;
 

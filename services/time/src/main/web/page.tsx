@@ -20,7 +20,7 @@ interface Source {
   delaySeconds: Seconds;
   boundSeconds: Seconds;
   sinceAnswerSeconds: Seconds;
-  trouble: string;
+  error: string;
 }
 
 interface Peer {
@@ -70,7 +70,7 @@ const WORDS: Record<string, { state: State; word: string }> = {
 
 function wordsOf(source: Source): { state: State; word: string } {
   const known = WORDS[source.mark] ?? { state: "look", word: source.mark };
-  return { state: known.state, word: source.trouble || known.word };
+  return { state: known.state, word: source.error || known.word };
 }
 
 const SOURCES: Column<Source>[] = [

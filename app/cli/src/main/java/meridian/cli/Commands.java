@@ -131,9 +131,9 @@ final class Commands implements Installation.Context {
                 HelpTopic.SECURITY,
                 List.of(
                         CommandEntry.group("access", "Turns access control on and off.", this::access),
-                        CommandEntry.group("user", "Manages users.", this::users),
-                        CommandEntry.group("role", "Manages roles and their permissions.", this::roles),
-                        CommandEntry.group("token", "Manages API tokens.", this::tokens),
+                        CommandEntry.group("user", "Manages users.", AccountCommands::users),
+                        CommandEntry.group("role", "Manages roles and their permissions.", AccountCommands::roles),
+                        CommandEntry.group("token", "Manages API tokens.", AccountCommands::tokens),
                         CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
                         CommandEntry.group("encryption", "Manages the keys for encryption at rest.", this::encryption),
                         CommandEntry.of("audit", () -> new AuditCommand())),
@@ -185,32 +185,6 @@ final class Commands implements Installation.Context {
                 CommandEntry.of("on", () -> new AccessCommand.On()),
                 CommandEntry.of("off", () -> new AccessCommand.Off()),
                 CommandEntry.of("secret", () -> new AccessCommand.Secret()));
-    }
-
-    private List<CommandEntry> users() {
-        return List.of(
-                CommandEntry.of("list", () -> new UserCommand.ListUsers()),
-                CommandEntry.of("create", () -> new UserCommand.Add()).alias("add"),
-                CommandEntry.of("password", () -> new UserCommand.Password()),
-                CommandEntry.of("delete", () -> new UserCommand.Delete()),
-                CommandEntry.of("grant", () -> new UserCommand.Grant()),
-                CommandEntry.of("revoke", () -> new UserCommand.Revoke()));
-    }
-
-    private List<CommandEntry> tokens() {
-        return List.of(
-                CommandEntry.of("create", () -> new TokenCommand.Create()),
-                CommandEntry.of("list", () -> new TokenCommand.ListTokens()),
-                CommandEntry.of("delete", () -> new TokenCommand.Revoke()).alias("revoke"));
-    }
-
-    private List<CommandEntry> roles() {
-        return List.of(
-                CommandEntry.of("list", () -> new RoleCommand.ListRoles()),
-                CommandEntry.of("create", () -> new RoleCommand.Add()).alias("add"),
-                CommandEntry.of("delete", () -> new RoleCommand.Delete()),
-                CommandEntry.of("grant", () -> new RoleCommand.Grant()),
-                CommandEntry.of("revoke", () -> new RoleCommand.Revoke()));
     }
 
     private List<CommandEntry> keys() {

@@ -6,18 +6,14 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.DeleteRangeResponse;
 import io.etcd.jetcd.api.KeyValue;
 import java.time.Duration;
-import java.util.Objects;
 import meridian.command.ClusterCommand;
-import meridian.command.ClusterConnection;
+import meridian.command.Confirmation;
 import meridian.command.Output;
 import meridian.command.Text;
 import meridian.server.Json;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 @Command(
         description = "Deletes keys and prints their count.",
@@ -35,8 +31,8 @@ final class DelCommand extends ClusterCommand implements Runnable {
     @Mixin
     private final Output output = new Output(screen);
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
 
     @Override
     public void run() {
@@ -45,16 +41,14 @@ final class DelCommand extends ClusterCommand implements Runnable {
                 .setRangeEnd(selection.end())
                 .setPrevKv(previous)
                 .build();
+        if (!request.getRangeEnd().isEmpty()) {
+            confirmation.require("all keys of the range");
+        }
         DeleteRangeResponse response =
-                remote.with(session -> withTimeoutFor(request, session).keys().deleteRange(request));
+                remote.with(session -> (request.getRangeEnd().isEmpty() ? session : session.waiting(RANGE_TIMEOUT))
+                        .keys()
+                        .deleteRange(request));
         output.print(() -> json(response), () -> print(response));
-    }
-
-    /** Deleting millions of keys takes minutes, so a range has no short timeout unless the user gives one. */
-    private ClusterConnection withTimeoutFor(DeleteRangeRequest request, ClusterConnection session) {
-        boolean isGiven =
-                Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption("--timeout");
-        return isGiven || request.getRangeEnd().isEmpty() ? session : session.waiting(RANGE_TIMEOUT);
     }
 
     private void print(DeleteRangeResponse response) {

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Option;
 /** Connection options of client commands. */
 final class RemoteOptions implements Remote {
     private static final Duration CONNECT_MAX = Duration.ofMillis(500);
+    private static final int TIMEOUT_SECONDS = 10;
     private static final int MESSAGE_BYTES_MAX = 1 << 30;
     private static final String ENDPOINTS = Installation.ENDPOINTS;
     private static final Metadata.Key<String> OUTCOME =
@@ -68,9 +70,8 @@ final class RemoteOptions implements Remote {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "Request timeout (default: ${DEFAULT-VALUE}).",
-            defaultValue = "10")
-    private int timeoutSeconds;
+            description = "Request timeout (default: 10, and more for slow changes).")
+    private @Nullable Integer givenTimeout;
 
     @Option(
             names = "--cacert",
@@ -118,6 +119,10 @@ final class RemoteOptions implements Remote {
         this.contexts = contexts;
     }
 
+    private int timeoutSeconds() {
+        return Objects.requireNonNullElse(givenTimeout, TIMEOUT_SECONDS);
+    }
+
     /** The options that select local nodes. */
     ClusterOptions cluster() {
         return cluster;
@@ -161,7 +166,7 @@ final class RemoteOptions implements Remote {
     public Optional<String> token() {
         return user().map(name -> connect(
                         0,
-                        (_, channel) -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds))
+                        (_, channel) -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds()))
                                 .logIn(name, password(name))))
                 .orElseGet(passwords::token);
     }
@@ -203,7 +208,8 @@ final class RemoteOptions implements Remote {
 
     private ClusterConnection session(Address node, Channel channel) {
         ApiClient api = new ApiClient(node.toString(), tls().map(files -> () -> sockets(files)), Optional.empty());
-        ClusterConnection session = new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds), api);
+        ClusterConnection session =
+                new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds()), givenTimeout != null, api);
         if (space != null) {
             session = session.with("meridian-space", space);
         }
@@ -223,7 +229,7 @@ final class RemoteOptions implements Remote {
         String text = String.valueOf(response.getStatus().getDescription());
         return switch (response.getStatus().getCode()) {
             case DEADLINE_EXCEEDED ->
-                endpoint + " did not respond within " + timeoutSeconds + " s. " + ApiClient.MAY_HAVE_HAPPENED;
+                endpoint + " did not respond within " + timeoutSeconds() + " s. " + ApiClient.MAY_HAVE_HAPPENED;
             case UNAVAILABLE ->
                 endpoint + " cannot do this now: " + text
                         + (isNothingDone(response.getTrailers(), text) ? "" : ". " + ApiClient.MAY_HAVE_HAPPENED);
@@ -365,7 +371,7 @@ final class RemoteOptions implements Remote {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
                         new InetSocketAddress(address.host(), address.port()))
                 .maxInboundMessageSize(MESSAGE_BYTES_MAX)
-                .keepAliveTime(timeoutSeconds, TimeUnit.SECONDS);
+                .keepAliveTime(timeoutSeconds(), TimeUnit.SECONDS);
         if (files.isEmpty()) {
             return builder.negotiationType(NegotiationType.PLAINTEXT).build();
         }

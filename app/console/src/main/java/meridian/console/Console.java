@@ -16,8 +16,7 @@ import meridian.console.cluster.ClusterMonitor;
 import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.NodeDetails;
 import meridian.console.cluster.NodeQueries;
-import meridian.console.data.AccessPage;
-import meridian.console.data.AuditPage;
+import meridian.console.data.Certificates;
 import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
@@ -44,10 +43,9 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
         report.components().forEach(each -> each.page().ifPresent(page -> declared.put(each.name(), page)));
         HistoryPage charts = new HistoryPage(history, node.environment().clock());
         NodeDetails facts = new NodeDetails(report, node.environment().disk(), node.folder(), history::latest);
-        AuditPage audit = new AuditPage(node.environment().disk(), node.folder());
+
         SettingsPage settings = new SettingsPage(report);
-        AccessPage access = new AccessPage(
-                node.store().accounts(), report, node.environment().clock());
+
         AdminAuth guard = new AdminAuth(node);
         SessionPage session = new SessionPage(node, guard, List.copyOf(declared.values()));
         NodeQueries questions = new NodeQueries(
@@ -57,12 +55,10 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
                         _ -> facts.publish(),
                         HistoryPage.ABOUT,
                         charts::report,
-                        AuditPage.ABOUT,
-                        audit::report,
                         SettingsPage.ABOUT,
                         _ -> settings.publish(),
-                        AccessPage.ABOUT,
-                        _ -> access.publish(),
+                        Certificates.ABOUT,
+                        _ -> new Certificates(report).publish(),
                         SessionPage.LOGOUT,
                         session::revoke));
         ClusterMonitor watch = new ClusterMonitor(
@@ -71,6 +67,8 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
         node.api()
                 .forAllUsers()
                 .local(NodeReport.OF_CLUSTER, (_, _) -> ClusterPage.inspection(watch.refresh(), declared));
+        node.api().forRoot().local(Certificates.LIST, (_, _) -> Certificates.list(questions));
+
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);
@@ -82,9 +80,8 @@ record Console(History history, ClusterMonitor watch, Map<String, AdminHandler> 
         pages.put("GET /api/events", guard.forUsers(events::respond));
         pages.put("GET /api/history/names", guard.forUsers(_ -> charts.names()));
         pages.put("GET /api/history", guard.forUsers(question -> charts.show(question, questions)));
-        pages.put("GET /api/audit", guard.forRoot(question -> audit.show(question, questions)));
+
         pages.put("GET /api/config", guard.forRoot(_ -> settings.show(questions)));
-        pages.put("GET /api/access", guard.forRoot(_ -> access.show(questions)));
 
         addKeys(pages, node, guard);
         return new Console(history, watch, Map.copyOf(pages));

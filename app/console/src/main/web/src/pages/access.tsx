@@ -1,4 +1,6 @@
-import { useRequest } from "../request";
+import type { AccessApiToken as Token, ConsoleCertificate as Certificate, Role, RoleSpec, User } from "@console/api";
+import { get, list, session } from "../node";
+import { usePolled } from "../request";
 import { now } from "../live";
 import { Summary } from "../pieces/summary";
 import { Empty, Mark, Section, ErrorNotice } from "../pieces/pieces";
@@ -10,45 +12,21 @@ const REFRESH = 15_000;
 const SOON = 30;
 const AT_ONCE = 7;
 
-interface User {
-  name: string;
-  roles: string[];
+const daysLeft = ({ ends }: Certificate) => Math.floor((ends - now.value) / DAY);
+
+async function load(signal: AbortSignal) {
+  const [users, roles, tokens, certificates] = await Promise.all([
+    list<User>("users", signal),
+    list<Role>("roles", signal),
+    get<Token[]>("v1/tokens", {}, signal),
+    get<Certificate[]>("v1/certificates", {}, signal),
+  ]);
+  return { users, roles, tokens, certificates };
 }
 
-interface Permission {
-  kind: string;
-  action: string;
-  /** The full description. */
-  text: string;
-}
-
-interface Role {
-  name: string;
-  permissions: Permission[];
-}
-
-interface Token {
-  id: string;
-  user: string;
-  name: string;
-  created?: number;
-  ends?: number;
-}
-
-interface Certificate {
-  node: string;
-  file: string;
-  subject?: string;
-  daysLeft: number;
-  ends?: number;
-}
-
-interface Access {
-  enabled: boolean;
-  users: User[];
-  roles: Role[];
-  tokens: Token[];
-  certificates: Certificate[];
+function describe({ action, on, resource = "", prefix, end }: NonNullable<RoleSpec["grants"]>[number]): string {
+  if (prefix) return `${action} ${on}: ${resource ? `all with the prefix ${resource}` : "all"}`;
+  return `${action} ${on}: ${resource}${!end ? "" : end === "\0" ? " and above" : ` up to ${end}`}`;
 }
 
 function Moment({ at }: { at: number | undefined }) {
@@ -57,7 +35,7 @@ function Moment({ at }: { at: number | undefined }) {
 
 const USERS: Column<User>[] = [
   { title: "User", class: "name", by: (user) => user.name, cell: (user) => user.name },
-  { title: "Roles", class: "name", cell: (user) => user.roles.join(", ") || <span class="dim">none</span> },
+  { title: "Roles", class: "name", cell: (user) => user.spec?.roles?.join(", ") || <span class="dim">none</span> },
 ];
 
 const ROLES: Column<Role>[] = [
@@ -66,20 +44,20 @@ const ROLES: Column<Role>[] = [
     title: "Permissions",
     class: "name",
     cell: (role) =>
-      role.name === "root" ? "everything" : role.permissions.map(({ text }) => <p key={text}>{text}</p>),
+      role.name === "root" ? "everything" : role.spec?.grants?.map(describe).map((text) => <p key={text}>{text}</p>),
   },
 ];
 
 const TOKENS: Column<Token>[] = [
-  { title: "Token", class: "name", by: (token) => token.name, cell: (token) => token.name || token.id },
+  { title: "Token", class: "name", by: (token) => token.title, cell: (token) => token.title || token.id },
   { title: "User", class: "name", by: (token) => token.user, cell: (token) => token.user },
   {
     title: "Expires",
     class: "n",
-    by: (token) => token.ends ?? Number.MAX_VALUE,
-    cell: (token) => <Moment at={token.ends} />,
+    by: (token) => token.expiresMillis || Number.MAX_VALUE,
+    cell: (token) => <Moment at={token.expiresMillis || undefined} />,
   },
-  { title: "Revoke", class: "wide", cell: (token) => <code>meridian token revoke {token.id}</code> },
+  { title: "Revoke", class: "wide", cell: (token) => <code>meridian token delete {token.id}</code> },
 ];
 
 const CERTIFICATES: Column<Certificate>[] = [
@@ -87,10 +65,9 @@ const CERTIFICATES: Column<Certificate>[] = [
     title: "Node",
     class: "name",
     by: (certificate) => certificate.node,
-    cell: ({ node, daysLeft }) => (
+    cell: (each) => (
       <>
-        <Mark state={daysLeft < AT_ONCE ? "bad" : daysLeft < SOON ? "look" : "well"} />
-        {node}
+        <Mark state={daysLeft(each) < AT_ONCE ? "bad" : daysLeft(each) < SOON ? "look" : "well"} /> {each.node}
       </>
     ),
   },
@@ -98,25 +75,25 @@ const CERTIFICATES: Column<Certificate>[] = [
   {
     title: "Expires in",
     class: "n",
-    by: ({ daysLeft }) => daysLeft,
-    cell: ({ daysLeft, ends }) => (
+    by: daysLeft,
+    cell: (each) => (
       <time
-        class={daysLeft < AT_ONCE ? "is-bad" : daysLeft < SOON ? "is-warn" : undefined}
-        title={exactly(ends ?? now.value + daysLeft * DAY)}
+        class={daysLeft(each) < AT_ONCE ? "is-bad" : daysLeft(each) < SOON ? "is-warn" : undefined}
+        title={exactly(each.ends)}
       >
-        {several(daysLeft, "day")}
+        {several(daysLeft(each), "day")}
       </time>
     ),
   },
 ];
 
 export function Access() {
-  const requested = useRequest<Access>("access", {}, REFRESH);
+  const requested = usePolled("access", load, REFRESH);
   const { value } = requested;
   if (!value) return <ErrorNotice requested={requested} />;
   return (
     <>
-      {value.enabled ? (
+      {typeof session.value === "object" && session.value.accessControl ? (
         <Summary title="Access control is on.">
           {several(value.users.length, "user")}, {several(value.roles.length, "role")} and{" "}
           {several(value.tokens.length, "token")} for programs.
@@ -125,7 +102,7 @@ export function Access() {
         <Summary
           state="look"
           title="Any client that can connect has full access."
-          command="meridian user add root && meridian user grant root root && meridian access on"
+          command="meridian user create root && meridian user grant root root && meridian access on"
         >
           Access control is off. To add the first user and turn it on:
         </Summary>
@@ -138,7 +115,7 @@ export function Access() {
             columns={USERS}
             rows={(all) => all.users}
             id={(user) => user.name}
-            empty={<Empty title="No users yet" command="meridian user add anna" />}
+            empty={<Empty title="No users yet" command="meridian user create anna" />}
           />
         </Section>
         <Section class="w7" title="Roles">
@@ -147,7 +124,7 @@ export function Access() {
             columns={ROLES}
             rows={value.roles}
             id={(role) => role.name}
-            empty={<Empty title="No roles yet" command="meridian role add reader" />}
+            empty={<Empty title="No roles yet" command="meridian role create reader" />}
           />
         </Section>
         <Section title="API tokens">

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import type { Page } from "../types";
+import type { AuditRecord as Entry, AuditRecords as Trail } from "@console/api";
 import { usePages, useDebounced } from "../request";
 import { now } from "../live";
 import { Choice, Command, Empty, Mark, Section } from "../pieces/pieces";
@@ -10,21 +10,6 @@ import { exactly, shell, when } from "../text";
 const REFRESH = 10_000;
 
 type Outcome = "allowed" | "refused" | "failed";
-
-interface Entry {
-  at: number;
-  node: string;
-  user: string;
-  from: string;
-  action: string;
-  on: string;
-  outcome: Outcome;
-  reason: string;
-}
-
-interface Trail extends Page {
-  entries: Entry[];
-}
 
 const OUTCOMES = [
   ["", "All"],
@@ -40,18 +25,18 @@ const COLUMNS: Column<Entry>[] = [
     class: "name",
     cell: (entry) => (
       <>
-        <Mark state={MARKS[entry.outcome]} word={entry.outcome} />
+        <Mark state={MARKS[entry.outcome as Outcome]} word={entry.outcome} />
         {entry.user || <span class="dim">anonymous</span>}
       </>
     ),
   },
   { title: "Time", cell: (entry) => <time title={exactly(entry.at)}>{when(entry.at, now.value)}</time> },
   { title: "Action", cell: (entry) => entry.action },
-  { title: "To", class: "name", cell: (entry) => <code>{entry.on}</code> },
+  { title: "To", class: "name", cell: (entry) => <code>{entry.target}</code> },
   {
     title: "Outcome",
     class: "name mid",
-    cell: (entry) => <span class={TONES[entry.outcome]}>{entry.reason || entry.outcome}</span>,
+    cell: (entry) => <span class={TONES[entry.outcome as Outcome]}>{entry.reason || entry.outcome}</span>,
   },
   { title: "From", class: "wide dim", cell: (entry) => entry.from },
   { title: "Node", class: "wide dim", cell: (entry) => entry.node },
@@ -61,7 +46,7 @@ const COLUMNS: Column<Entry>[] = [
 export function Audit() {
   const [user, setUser] = useState(place.value.query.get("user") ?? "");
   const [outcome, setOutcome] = useState<(typeof OUTCOMES)[number][0]>("");
-  const pages = usePages<Trail>("audit", { user: useDebounced(user), outcome }, REFRESH);
+  const pages = usePages<Trail>("v1/audit", { user: useDebounced(user), outcome }, REFRESH);
   return (
     <Section title="Audit log">
       <div class="bar">
@@ -75,12 +60,15 @@ export function Audit() {
         />
         <Choice name="Outcome" options={OUTCOMES} chosen={outcome} choose={setOutcome} />
       </div>
+      {pages.value?.missing.map((node) => (
+        <p key={node} class="note is-warn">The entries of {node} are missing, since it has not responded.</p>
+      ))}
       <Listing
         name="Audit trail"
         requested={pages}
         columns={COLUMNS}
         rows={(value) => value.entries}
-        id={(entry) => `${entry.at} ${entry.node} ${entry.user} ${entry.action} ${entry.on}`}
+        id={(entry) => `${entry.at} ${entry.node} ${entry.user} ${entry.action} ${entry.target}`}
         empty={
           <Empty title="No matching entries">
             Logins, denied requests and changes to users are recorded. The audit section of the configuration enables more.
@@ -89,7 +77,7 @@ export function Audit() {
       />
       <Pager pages={pages} here={pages.value?.entries.length ?? 0} />
       <Command
-        text={`meridian audit${user ? ` --user ${shell(user)}` : ""}${outcome === "refused" ? " --refused" : ""}`}
+        text={`meridian audit${user ? ` --of ${shell(user)}` : ""}${outcome === "refused" ? " --refused" : ""}`}
       />
     </Section>
   );

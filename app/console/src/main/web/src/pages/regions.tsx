@@ -17,7 +17,7 @@ const REFRESH = 3000;
 
 export function Regions() {
   const whole = cluster.value;
-  const spaces = useRequest<{ spaces: Space[] }>("spaces/survey", {}, REFRESH).value?.spaces ?? [];
+  const spaces = useRequest<{ spaces: Space[] }>("v1/regions", {}, REFRESH).value?.spaces ?? [];
   if (!whole) return null;
   const regions = regionsOf(whole.nodes);
   // In a single region, show the effect of each node's loss.
@@ -30,7 +30,7 @@ export function Regions() {
         <RegionMap whole={whole} regions={regions} />
         {regions.length > 1 && <RegionImpact />}
         {spaces.length > 1 && <Spaces spaces={spaces} />}
-        {spaces.map((space) => space.kind === "paxos" && <PaxosSpace key={space.name} space={space} />)}
+        {spaces.map((space) => space.group.paxos && <PaxosSpace key={space.name} space={space} />)}
         {spaces.map((space) => space.shards.length > 0 && <Shards key={space.name} name={space.name} shards={space.shards} />)}
         <RoundTrips whole={whole} regions={regions} />
         <FailureEffects whole={whole} units={units} what={what} />
@@ -72,7 +72,7 @@ function Loss({ whole, units, what, spaces }: LossProps & { spaces: Space[] }) {
 
 function SurvivalGoals({ spaces }: { spaces: Space[] }) {
   const names = (some: Space[]): string => some.map((space) => space.name).join(", ");
-  const stopped = spaces.filter((space) => space.spareVoters < 0);
+  const stopped = spaces.filter((space) => space.group.spareVoters < 0);
   const weak = spaces.filter((space) => !space.keepsPromise);
   if (stopped.length > 0) {
     return (

@@ -4,13 +4,14 @@ import { Command, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { bytes, count, several } from "../text";
 
+const voters = (shard: Shard) => shard.group.replicas.filter((each) => each.voter);
+
 function Replicas({ shard }: { shard: Shard }) {
-  const tone = (node: string) => (!shard.ready.includes(node) ? "is-bad" : node === shard.leader ? undefined : "dim");
   return (
     <>
-      {shard.voters.map((node) => (
-        <span key={node} class={tone(node)}>
-          {node === shard.leader ? <b>{node}</b> : node}{" "}
+      {voters(shard).map(({ node, ready }) => (
+        <span key={node} class={!ready ? "is-bad" : node === shard.group.leader ? undefined : "dim"}>
+          {node === shard.group.leader ? <b>{node}</b> : node}{" "}
         </span>
       ))}
     </>
@@ -26,7 +27,7 @@ export function Shards({ name, shards }: { name: string; shards: Shard[] }) {
       class: "name",
       cell: (shard) => (
         <>
-          <Mark state={!shard.leader ? "bad" : shard.voters.every((node) => shard.ready.includes(node)) ? "well" : "look"} />
+          <Mark state={!shard.group.leader ? "bad" : voters(shard).every((each) => each.ready) ? "well" : "look"} />
           {shard.range}
         </>
       ),
@@ -43,7 +44,7 @@ export function Shards({ name, shards }: { name: string; shards: Shard[] }) {
       by: (shard) => shard.requestsPerSecond,
       cell: (shard) => <Meter share={shard.requestsPerSecond / busiest} text={count(shard.requestsPerSecond)} />,
     },
-    { title: "Home", class: "wide", cell: (shard) => shard.home },
+    { title: "Home", class: "wide", cell: (shard) => shard.group.home },
     { title: "Replicas", cell: (shard) => <Replicas shard={shard} /> },
     { title: "State", class: "mid", cell: (shard) => shard.activity || <span class="dim">ready</span> },
   ];

@@ -1,13 +1,13 @@
-import type { SpacesReplica as Replica, SpacesStatus } from "@console/api";
+import type { SpacesReplica as Replica, SpacesSpaceStatus } from "@console/api";
 import { Command, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { count } from "../text";
 
-export type Space = SpacesStatus;
+export type Space = SpacesSpaceStatus;
 
 function leader(space: Space): string {
-  if (!space.leader) return space.kind === "paxos" ? "leaderless" : "none";
-  return space.shards.length > 1 ? "one for each shard" : `${space.leader} in ${space.leaderRegion}`;
+  if (!space.group.leader) return space.group.paxos ? "leaderless" : "none";
+  return space.shards.length > 1 ? "one for each shard" : `${space.group.leader} in ${space.group.replicas.find((each) => each.node === space.group.leader)?.region}`;
 }
 
 const COLUMNS: Column<Space>[] = [
@@ -16,19 +16,19 @@ const COLUMNS: Column<Space>[] = [
     class: "name",
     cell: (space) => (
       <>
-        <Mark state={space.keepsPromise ? "well" : space.spareVoters < 0 ? "bad" : "look"} />
+        <Mark state={space.keepsPromise ? "well" : space.group.spareVoters < 0 ? "bad" : "look"} />
         {space.name}
       </>
     ),
   },
-  { title: "Home", class: "mid", cell: (space) => space.home },
+  { title: "Home", class: "mid", cell: (space) => space.group.home },
   { title: "Survival goal", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
   { title: "Read leases", class: "wide", cell: (space) => <span class="dim">{space.readLeases ? "on" : ""}</span> },
   { title: "Leader", cell: leader },
   { title: "Voters", class: "mid", cell: (space) => space.voters + (space.move && `; ${space.move}`) },
   {
     title: "Tolerates loss of",
-    cell: (space) => <span class={space.keepsPromise ? undefined : "is-warn"}>{space.canLose}</span>,
+    cell: (space) => <span class={space.keepsPromise ? undefined : "is-warn"}>{space.tolerates}</span>,
   },
 ];
 
@@ -44,16 +44,16 @@ const PROPOSERS: Column<Replica>[] = [
     ),
   },
   { title: "Role", class: "mid", cell: (each) => (each.voter ? "acceptor" : "proposer") },
-  { title: "Writes", class: "n", cell: (each) => count(each.proposals) },
-  { title: "Round trips per write", class: "n", cell: (each) => each.proposals > 0 && (each.rounds / each.proposals).toFixed(2) },
-  { title: "Conflicts", class: "n mid", cell: (each) => count(each.conflicts) },
-  { title: "Failed", class: "n mid", cell: (each) => count(each.failures) },
+  { title: "Writes", class: "n", cell: (each) => count(each.proposer.proposals) },
+  { title: "Round trips per write", class: "n", cell: (each) => each.proposer.proposals > 0 && (each.proposer.rounds / each.proposer.proposals).toFixed(2) },
+  { title: "Conflicts", class: "n mid", cell: (each) => count(each.proposer.conflicts) },
+  { title: "Failed", class: "n mid", cell: (each) => count(each.proposer.failures) },
 ];
 
 export function PaxosSpace({ space }: { space: Space }) {
   return (
-    <Section title={`Paxos space ${space.name}`} about={space.joint ? "an acceptor is being replaced" : `epoch ${space.epoch}`}>
-      <Table name={`Nodes of ${space.name}`} columns={PROPOSERS} rows={space.replicas} id={(each) => each.node} />
+    <Section title={`Paxos space ${space.name}`} about={space.group.paxos?.joint ? "an acceptor is being replaced" : `epoch ${space.group.paxos?.epoch}`}>
+      <Table name={`Nodes of ${space.name}`} columns={PROPOSERS} rows={space.group.replicas} id={(each) => each.node} />
       <Command text={`meridian space show ${space.name}`} />
     </Section>
   );

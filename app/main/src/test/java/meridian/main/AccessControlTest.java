@@ -52,7 +52,7 @@ class AccessControlTest {
         assertThat(put(malformed, commands.done("token create --user anna"))).contains("\"code\":3");
         commands.done("kv put k " + "v".repeat(100_000) + " --user anna");
         commands.fails("kv put k " + "v".repeat(100_000) + " --user guest");
-        commands.until("audit --user guest", "(?s)large request.*large request");
+        commands.until("audit --of guest --user root", "(?s)large request.*large request");
     }
 
     private String put(String body, String token) throws Exception {

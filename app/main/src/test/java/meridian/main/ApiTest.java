@@ -1,5 +1,6 @@
 package meridian.main;
 
+import static java.util.Map.entry;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.command.ApiCall;
+import meridian.command.PasswordSource;
 import meridian.server.HttpCall;
 import meridian.server.Json;
 import meridian.server.Tasks;
@@ -34,7 +38,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.yaml.snakeyaml.Yaml;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** The administration API of one node with all components and access control. The user anna has a role without grants. */
 @Tag("node")
@@ -43,6 +52,25 @@ import org.yaml.snakeyaml.Yaml;
 class ApiTest {
     private static final Path DOCUMENT = Path.of("../../docs/openapi.json");
     private static final String SECRET = "hush";
+
+    /** These need no login, because they only use files or processes of this machine, or its nodes' public status. */
+    private static final String LOCAL = "up|status|doctor|env|access secret|context set|member invite";
+
+    /** These need a Redis server or psql. */
+    private static final String OTHER_PROGRAMS = "cache import|sql shell";
+
+    /** The arguments of the commands that check them before they connect. */
+    private static final Map<String, String> ARGUMENTS = Map.ofEntries(
+            entry("(apply|diff|(flow|scale) (check|preview|run|apply))", " HOME/file.yaml"),
+            entry("(?!(cache|zk) ).* set", " x -f HOME/file.yaml"),
+            entry("export|query", " x"),
+            entry("model (show|compare|delete)", " x"),
+            entry("model import", " x s3://x/x"),
+            entry("files (mb|delete)", " s3://xyz"),
+            entry("files share", " s3://xyz/x"),
+            entry("files (cp|sync)", " s3://xyz/x HOME/x"),
+            entry("elect", " x x"),
+            entry("zk recover", " n1 --accept-data-loss"));
 
     @AutoClose
     private final TestCluster cluster =
@@ -63,6 +91,11 @@ class ApiTest {
                 gateway: {listeners: {site: {address: "127.0.0.1:0"}}, routes: [{answer: {status: 200}}]}
                 """, "apply", "-f", "-");
         commands.done("query saved set hush-query select");
+        commands.done("query dashboard set hush-board hush-query");
+        commands.done("role create hush-role");
+        commands.done("user create hush-user");
+        commands.done("token create --for hush-user --name hush-token");
+        commands.done("flow connection create hush http://hush.example");
         commands.enableAccessControl();
         root = commands.done("token create --user root").strip();
         anna = commands.done("token create --user anna").strip();
@@ -175,6 +208,79 @@ class ApiTest {
         }
     }
 
+    /** Returns a line for each command that connects to a cluster, with a value for each argument that it requires. */
+    private List<String> remoteCommands() {
+        return MainTest.commands(new Terminal(Components.ALL).commandLine(cluster.home())).stream()
+                .map(CommandLine::getCommandSpec)
+                .filter(command -> command.findOption("--user") != null
+                        && !command.qualifiedName().matches("meridian (" + LOCAL + "|" + OTHER_PROGRAMS + ")"))
+                .map(command -> {
+                    String name = command.qualifiedName().replaceFirst("meridian ", "");
+                    String required = command.args().stream()
+                            .filter(ArgSpec::required)
+                            .map(argument ->
+                                    (argument instanceof OptionSpec option ? " " + option.longestName() : "") + " "
+                                            + (argument.type().isEnum()
+                                                    ? argument.completionCandidates()
+                                                            .iterator()
+                                                            .next()
+                                                    : "1"))
+                            .collect(Collectors.joining());
+                    return name
+                            + ARGUMENTS.entrySet().stream()
+                                    .filter(each -> name.matches(each.getKey()))
+                                    .map(Map.Entry::getValue)
+                                    .findAny()
+                                    .orElse(required)
+                                    .replace("HOME", cluster.home().toString())
+                            + (command.findOption("--yes") == null ? "" : " --yes");
+                })
+                .toList();
+    }
+
+    @Test
+    void every_command_is_refused_without_a_login_and_shows_no_names_without_grants() throws IOException {
+        Files.writeString(cluster.home().resolve("file.yaml"), "name: x");
+        Terminal annas = new Terminal(Components.ALL);
+        annas.set(PasswordSource.TOKEN, anna);
+
+        assertThat(remoteCommands()).hasSizeGreaterThan(170).allSatisfy(line -> {
+            assertThat(commands.fails(line))
+                    .as(line)
+                    .containsPattern(
+                            "log in with --user|NOAUTH|user name is empty|no such access key|Not authorized|Authorization Violation|requires a valid token");
+            annas.clear();
+            annas.type("secret\n");
+            annas.execute(cluster.home(), line.split(" "));
+            assertThat(annas.out() + annas.err()).as(line).doesNotContain(SECRET, "log in with");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "space show hush-space",
+                "files bucket show hush-bucket",
+                "edge routes show hush-shop",
+                "query saved show hush-query",
+                "query dashboard show hush-board",
+                "flow connection show hush",
+                "user show hush-user",
+                "role show hush-role",
+                "app runs hush-shop",
+                "backup status",
+                "message top"
+            })
+    void json_and_yaml_have_the_same_data(String line) throws IOException {
+        JsonNode json = Json.read(commands.done(line + " --user root -o json"));
+        JsonNode yaml = Json.tree(new Yaml().<Object>load(commands.done(line + " --user root -o yaml")));
+
+        assertThat(yaml.isContainerNode()).isTrue();
+        assertThat(yaml.size()).isEqualTo(json.size());
+        assertThat(yaml.path("spec")).isEqualTo(json.path("spec"));
+        assertThat(commands.done(line + " --user root")).doesNotStartWith("{");
+    }
+
     @Test
     void a_change_can_require_the_version_that_it_has_read() {
         String first = send(root, "PUT buckets/versions", "{}", "If-None-Match", "*")
@@ -199,7 +305,7 @@ class ApiTest {
                 .isEqualTo("CHANGED");
         assertThat(send(root, "DELETE buckets/versions", "{}", "If-Match", first).status)
                 .isEqualTo(412);
-        assertThat(commands.done("audit --user root")).containsPattern("root .*Buckets/create .*versions");
+        commands.until("audit --user root", "root .*Buckets/create .*versions");
     }
 
     @Test
@@ -215,6 +321,50 @@ class ApiTest {
         assertThat(changes.stream().map(change -> change.join().status))
                 .containsOnlyOnce(200)
                 .containsOnly(200, 412);
+    }
+
+    @Test
+    void a_parameter_that_would_be_ignored_is_refused() {
+        send(root, "PUT buckets/kept", "{}");
+
+        assertThat(send(root, "DELETE buckets/kept?dry-run", "{}").body.findValuesAsText("path"))
+                .containsExactly("dry-run");
+        assertThat(send(root, "GET buckets/kept", "").status).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{} x", "{'versioning': true, 'versioning': false}", "{"})
+    void a_body_that_is_not_one_json_object_is_refused(String body) {
+        assertThat(send(root, "PUT buckets/odd", body).status).isEqualTo(400);
+    }
+
+    @Test
+    void a_port_that_is_in_use_is_refused() {
+        assertThat(send(root, "PUT spaces/taken", "{'port': " + cluster.port(0, "client") + "}")
+                        .body
+                        .path("message")
+                        .asText())
+                .contains("is in use by");
+    }
+
+    @Test
+    void the_output_of_show_can_be_set_again() {
+        String shown = commands.done("space show hush-space -o yaml --user root");
+        Terminal terminal = new Terminal(Components.ALL);
+        terminal.set(PasswordSource.TOKEN, root);
+        terminal.type(shown);
+
+        assertThat(terminal.execute(cluster.home(), "space", "set", "hush-space", "-f", "-"))
+                .as(terminal::err)
+                .isZero();
+    }
+
+    @Test
+    void a_slow_change_keeps_to_the_timeout_that_the_user_gives() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
+            assertThat(commands.fails("role create x --timeout 1 --endpoints 127.0.0.1:" + silent.getLocalPort()))
+                    .contains("did not respond within 1 s");
+        }
     }
 
     @Test
@@ -280,14 +430,21 @@ class ApiTest {
 
     @Test
     void a_page_whose_name_points_to_this_machine_is_refused() throws IOException {
+        assertThat(sendRaw("spaces", "example.org")).startsWith("HTTP/1.1 403");
+    }
+
+    @Test
+    void a_malformed_path_gets_a_response() throws IOException {
+        assertThat(sendRaw("buckets/%zz", "localhost")).startsWith("HTTP/1.1 400");
+    }
+
+    private String sendRaw(String path, String host) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.port(0, "client"))) {
             socket.getOutputStream()
-                    .write(Bytes.utf8("GET /api/v1/spaces HTTP/1.1\r\nHost: example.org\r\nAuthorization: Bearer "
-                                    + root + "\r\nConnection: close\r\n\r\n")
+                    .write(Bytes.utf8("GET " + ApiCall.PREFIX + path + " HTTP/1.1\r\nHost: " + host
+                                    + "\r\nAuthorization: Bearer " + root + "\r\nConnection: close\r\n\r\n")
                             .array());
-
-            assertThat(Bytes.wrap(socket.getInputStream().readAllBytes()).toUtf8())
-                    .startsWith("HTTP/1.1 403");
+            return Bytes.wrap(socket.getInputStream().readAllBytes()).toUtf8();
         }
     }
 }

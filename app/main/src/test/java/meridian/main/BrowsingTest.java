@@ -42,7 +42,7 @@ class BrowsingTest {
                 .mapToObj(n -> "Event" + n + ".".repeat(500))
                 .toList();
         commands.pipe(String.join("\n", sent) + "\n", "kafka", "topic", "produce", "events");
-        String url = "kafka/messages?name=events";
+        String url = "v1/topics/events/messages?";
         JsonNode newest = get(url);
         List<String> seen = new ArrayList<>(newest.findValuesAsText("value"));
         assertThat(seen).hasSize(100);
@@ -103,14 +103,12 @@ class BrowsingTest {
             assertThat(get("cache/keys", anna).path("message").asText())
                     .as("SCAN needs all keys")
                     .startsWith("NOPERM");
-            for (String path : List.of(
-                    "keys?space=hidden",
-                    "keys?space=absent",
-                    "key?space=own&key=b",
-                    "keys/watch?space=own",
-                    "kafka/messages?name=events")) {
+            for (String path :
+                    List.of("keys?space=hidden", "keys?space=absent", "key?space=own&key=b", "keys/watch?space=own")) {
                 assertThat(get(path, anna).path("message").asText()).as(path).contains("do not allow");
             }
+            assertThat(get("v1/topics/events/messages", anna).path("code").asText())
+                    .isEqualTo("PERMISSION_DENIED");
         } finally {
             commands.disableAccessControl();
         }

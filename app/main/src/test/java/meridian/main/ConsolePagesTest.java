@@ -275,7 +275,7 @@ class ConsolePagesTest {
 
     private void accessPageGrantsTheRootRole() throws InterruptedException {
         open("access");
-        browser.await("/user add root.*user grant root root.*access on/s.test(document.body.innerText)");
+        browser.await("/user create root.*user grant root root.*access on/s.test(document.body.innerText)");
     }
 
     private void everyPageOpens() throws InterruptedException {

@@ -249,7 +249,7 @@ class ConsoleTest {
         command("user grant anna clerk");
         command("access on");
 
-        for (String page : List.of("session", "cluster", "keys", "events", "history", "locks", "audit", "config")) {
+        for (String page : List.of("session", "cluster", "keys", "events", "history", "locks", "v1/audit", "config")) {
             assertThat(send("GET", page, "").statusCode()).as(page).isEqualTo(401);
         }
         assertThat(logIn("anna", "wrong").statusCode()).isEqualTo(401);
@@ -269,11 +269,11 @@ class ConsoleTest {
         assertThat(send("GET", "config", "").statusCode()).isEqualTo(403);
 
         logIn("root", "secret");
-        assertThat(get("access").at("/users").toString()).contains("anna", "clerk");
-        JsonNode refused = get("audit?user=anna&outcome=refused").path("entries");
+        assertThat(get("v1/users").at("/items").toString()).contains("anna", "clerk");
+        JsonNode refused = get("v1/audit?user=anna&outcome=refused").path("entries");
         while (refused.size() < 4) {
             // The entry is written asynchronously.
-            refused = get("audit?user=anna&outcome=refused").path("entries");
+            refused = get("v1/audit?user=anna&outcome=refused").path("entries");
         }
         assertThat(refused.toString())
                 .contains("Auth/Authenticate", "GET /api/key")

@@ -31,7 +31,7 @@ class DeclarationsTest {
             "files",
             Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
             "time",
-            Set.of("Amount.java", "AuditEntry.java", "AuditCommand.java", "AuditPage.java", "AuditLog.java"),
+            Set.of("Amount.java", "AuditEntry.java", "AuditLog.java"),
             "query",
             Set.of("OpenApi.java"),
             "kafka",

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.command.ExitCode;
+import meridian.server.Json;
 import meridian.terminal.Terminal;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,26 +74,39 @@ class GrammarTest {
     }
 
     @Test
-    void each_kind_of_resource_has_the_five_commands() {
+    void each_kind_of_resource_has_the_five_commands() throws IOException {
         List<CommandSpec> groups = commands()
                 .filter(group -> group.subcommands().containsKey("create")
                         && group.subcommands().get("create").getCommandSpec().findOption("--dry-run") != null)
                 .toList();
 
         assertThat(groups)
-                .hasSize(Components.ALL.stream()
-                        .mapToInt(component -> component.resources().size())
-                        .sum())
+                .hasSize(Json.read(Files.readString(Path.of("../../docs/openapi.json")))
+                        .path("paths")
+                        .findValues("put")
+                        .size())
                 .allSatisfy(group ->
                         assertThat(group.subcommands()).containsKeys("list", "show", "create", "set", "delete"));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"space", "sql", "kafka topic", "kafka queue", "files bucket", "flow", "model"})
-    void without_a_terminal_deleting_data_needs_a_confirmation(String group) throws IOException {
+    @ValueSource(
+            strings = {
+                "space delete",
+                "sql delete",
+                "kafka topic delete",
+                "kafka queue delete",
+                "files bucket delete",
+                "flow delete",
+                "flow stop",
+                "flow replay",
+                "model delete",
+                "kv delete --prefix"
+            })
+    void without_a_terminal_deleting_data_needs_a_confirmation(String command) throws IOException {
         // The command ends before it sends a request.
         try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            String line = group + " delete x --endpoints 127.0.0.1:" + node.getLocalPort();
+            String line = command + " x --endpoints 127.0.0.1:" + node.getLocalPort();
 
             assertThat(terminal.execute(HOME, line.split(" "))).isEqualTo(ExitCode.FAILED);
             assertThat(terminal.err()).contains("This deletes", "--yes");
@@ -104,6 +119,8 @@ class GrammarTest {
         "stop, down",
         "redis, cache",
         "s3, files",
+        "bucket, files",
+        "topic, kafka",
         "postgres, sql",
         "nats, message",
         "consul, service",

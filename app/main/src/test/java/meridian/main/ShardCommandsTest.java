@@ -17,7 +17,6 @@ import meridian.base.KeyRange;
 import meridian.cli.local.ClusterPlan;
 import meridian.component.HttpException;
 import meridian.spaces.OpenSpaces;
-import meridian.spaces.SpaceHealthText;
 import meridian.spaces.Spaces;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -120,21 +119,11 @@ class ShardCommandsTest {
             put(store(cluster, 0, "events"), Bytes.EMPTY, "a", "b", "c");
             await(
                     List.of("n1", "n2", "n3"),
-                    () ->
-                            cluster
-                                    .node(0)
-                                    .services()
-                                    .use(Spaces.class)
-                                    .survey()
-                                    .join()
-                                    .getSpaces(1)
-                                    .getShardsList()
-                                    .stream()
-                                    .filter(shard ->
-                                            SpaceHealthText.activity(shard).isEmpty())
-                                    .map(shard -> shard.getGroup().getLeader())
-                                    .sorted()
-                                    .toList());
+                    () -> cluster.node(0).services().use(Spaces.class).survey().join().spaces().get(1).shards().stream()
+                            .filter(shard -> shard.activity().isEmpty())
+                            .map(shard -> shard.group().leader())
+                            .sorted()
+                            .toList());
 
             cluster.remove(2, () -> commands.done("member remove n3"));
 

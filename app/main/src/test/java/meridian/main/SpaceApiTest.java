@@ -171,7 +171,7 @@ class SpaceApiTest {
     void a_paxos_space_refuses_what_needs_a_log() {
         for (String line : List.of(
                 "kv watch k",
-                "kv del k --prefix",
+                "kv del k --prefix --yes",
                 "snapshot save " + cluster.home().resolve("s"))) {
             assertThat(commands.fails(line + " --space carts")).containsPattern("a Paxos space has no .* --kind raft");
         }

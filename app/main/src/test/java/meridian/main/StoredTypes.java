@@ -44,7 +44,7 @@ final class StoredTypes {
             "JsonRow.<init>",
             "Catalog.<init>",
             "Peers.serve",
-            "QueryOperations.result");
+            "QueryJob.description");
 
     /** These classes keep a class that one of those methods was given. */
     private static final Set<String> JSON_HOLDERS = Set.of("meridian/cluster/Rpc$Codec", "meridian/query/Catalog");

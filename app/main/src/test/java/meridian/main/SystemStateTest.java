@@ -42,7 +42,7 @@ class SystemStateTest {
         commands.done("kv put mine 1");
         assertThat(commands.pipe("", "kv", "get", "", "--prefix")).isEqualToIgnoringNewLines("mine1");
 
-        commands.pipe("", "kv", "del", "", "--prefix");
+        commands.pipe("", "kv", "del", "", "--prefix", "--yes");
         assertThat(commands.pipe("", "kv", "get", "", "--prefix")).isEmpty();
         commands.done("backup now");
         assertThat(commands.done("cache get d1")).contains("kept");

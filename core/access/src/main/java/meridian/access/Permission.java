@@ -74,7 +74,7 @@ public record Permission(String kind, Action action, Bytes name, Bytes end) {
     /**
      * Whether the range can contain a name, by etcd's rule. Administering a key includes deleting it, which is a write.
      */
-    boolean isValid() {
+    public boolean isValid() {
         return !kind.isEmpty()
                 && kind.length() <= KIND_LENGTH_MAX
                 && !name.isEmpty()

@@ -32,7 +32,7 @@ public final class ApiCommand<Q, R> extends RemoteCommand {
 
     private ApiCommand(ApiCall<Q, R> call, String example) {
         this.call = call;
-        describe(line, call.summary(), List.of(example));
+        describe(line, call.summary(), example.lines().toList());
         if (call.isNamed()) {
             addArgument("name", "Its name.");
         }
@@ -48,7 +48,7 @@ public final class ApiCommand<Q, R> extends RemoteCommand {
     /**
      * Returns a command that prints the response.
      *
-     * @param example its words after {@code meridian}
+     * @param example its words after {@code meridian}; one line for each example
      */
     public static <Q, R> CommandEntry read(
             String name, ApiCall<Q, R> call, String example, BiConsumer<R, Screen> table) {

@@ -19,18 +19,20 @@ import io.grpc.stub.MetadataUtils;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import meridian.protocol.AccessGrpc;
 import meridian.protocol.CoordinationGrpc;
-import meridian.protocol.SpacesGrpc;
 
-/** A connection to one node of a cluster: its gRPC services, and its administration API. */
-public record ClusterConnection(Channel channel, Duration timeout, ApiClient api) {
+/**
+ * A connection to one node of a cluster: its gRPC services, and its administration API.
+ *
+ * @param timeoutGiven whether the user has chosen the timeout, which then applies to slow requests too
+ */
+public record ClusterConnection(Channel channel, Duration timeout, boolean timeoutGiven, ApiClient api) {
 
     private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
 
     /** Creates a connection without TLS and without a login. */
     public ClusterConnection(Channel channel, Duration timeout) {
-        this(channel, timeout, new ApiClient(channel.authority(), Optional.empty(), Optional.empty()));
+        this(channel, timeout, false, new ApiClient(channel.authority(), Optional.empty(), Optional.empty()));
     }
 
     public KVGrpc.KVBlockingStub keys() {
@@ -39,14 +41,6 @@ public record ClusterConnection(Channel channel, Duration timeout, ApiClient api
 
     public AuthGrpc.AuthBlockingStub accounts() {
         return limited(AuthGrpc.newBlockingStub(channel));
-    }
-
-    public AccessGrpc.AccessBlockingStub access() {
-        return limited(AccessGrpc.newBlockingStub(channel));
-    }
-
-    public SpacesGrpc.SpacesBlockingStub spaces() {
-        return limited(SpacesGrpc.newBlockingStub(channel));
     }
 
     public ClusterGrpc.ClusterBlockingStub members() {
@@ -92,12 +86,13 @@ public record ClusterConnection(Channel channel, Duration timeout, ApiClient api
     }
 
     public ClusterConnection within(Duration shorter) {
-        return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout, api);
+        return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout, timeoutGiven, api);
     }
 
     /** Returns the same connection for requests that may take longer than usual. */
     public ClusterConnection waiting(Duration longer) {
-        return new ClusterConnection(channel, longer.compareTo(timeout) > 0 ? longer : timeout, api);
+        return new ClusterConnection(
+                channel, !timeoutGiven && longer.compareTo(timeout) > 0 ? longer : timeout, timeoutGiven, api);
     }
 
     /** Returns a login token; none while access control is off. */
@@ -118,7 +113,7 @@ public record ClusterConnection(Channel channel, Duration timeout, ApiClient api
 
     /** Returns the same connection, authenticated by token. */
     public ClusterConnection with(String token) {
-        return new ClusterConnection(with("token", token).channel, timeout, api.with(token));
+        return new ClusterConnection(with("token", token).channel, timeout, timeoutGiven, api.with(token));
     }
 
     /** Returns the same connection, with this header in each gRPC call. */
@@ -126,7 +121,7 @@ public record ClusterConnection(Channel channel, Duration timeout, ApiClient api
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of(header, Metadata.ASCII_STRING_MARSHALLER), value);
         Channel known = ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
-        return new ClusterConnection(known, timeout, api);
+        return new ClusterConnection(known, timeout, timeoutGiven, api);
     }
 
     private <S extends AbstractStub<S>> S limited(S stub) {

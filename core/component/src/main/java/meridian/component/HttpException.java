@@ -118,8 +118,24 @@ public final class HttpException extends RuntimeException {
             case PERMISSION_DENIED -> new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow this.");
             case OWNER_REQUIRED ->
                 new HttpException(AdminResponse.FORBIDDEN, "This requires " + AccessProblem.OWNERS_SECRET);
-            default -> new HttpException(AdminResponse.BAD_REQUEST, "Refused: " + problem);
+            case USER_NOT_FOUND -> new HttpException(AdminResponse.NOT_FOUND, "The user does not exist.");
+            case ROLE_NOT_FOUND -> new HttpException(AdminResponse.NOT_FOUND, "The role does not exist.");
+            case TOKEN_NOT_FOUND -> new HttpException(AdminResponse.NOT_FOUND, "The token does not exist.");
+            case ROLE_NOT_GRANTED -> conflict("The user does not have this role.");
+            case PERMISSION_NOT_GRANTED -> conflict("The role has no grant for exactly this name or prefix.");
+            case USER_EXISTS, ROLE_EXISTS -> conflict("It exists already.");
+            case NOT_ENABLED -> conflict("Access control is off.");
+            case ROOT_USER_MISSING, ROOT_ROLE_MISSING, INVALID_MANAGEMENT ->
+                conflict("Access control needs the user root, with the role root.");
+            case TOO_MANY_TOKENS -> conflict("The user has too many tokens: delete some.");
+            case TOKEN_TITLE_TOO_LONG -> new HttpException(AdminResponse.BAD_REQUEST, "The token's name is too long.");
+            case USER_NAME_EMPTY, ROLE_NAME_EMPTY, PERMISSION_NOT_GIVEN ->
+                new HttpException(AdminResponse.BAD_REQUEST, "The name is empty or invalid.");
         };
+    }
+
+    private static HttpException conflict(String message) {
+        return new HttpException(AdminResponse.CONFLICT, message);
     }
 
     /** Parses the body of a request. An empty body stands for an empty object. */

@@ -47,6 +47,7 @@ import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.net.TransportConfig;
 import meridian.net.TransportSecurity;
+import meridian.node.access.AccessApi;
 import meridian.node.application.Applications;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
@@ -236,6 +237,7 @@ public final class Node implements AutoCloseable {
                         Runtime.getRuntime().maxMemory() / API_HEAP_SHARE),
                 new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
                 status));
+        new AccessApi(context).register();
         Applications applications = new Applications(contextOf(Applications.NAME), config);
         startComponents(false);
         keep(applications).register();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import meridian.base.Bytes;
 
 /**
@@ -97,6 +98,10 @@ public record AdminRequest(
     /** @param name in lower case */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
+    }
+
+    public Set<String> parameterNames() {
+        return new QueryStringDecoder(query, false).parameters().keySet();
     }
 
     /** Returns the first value of a query parameter. */

@@ -6,8 +6,6 @@ import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SpaceStatus;
 import meridian.server.Refusal;
 
 /**
@@ -15,18 +13,18 @@ import meridian.server.Refusal;
  *
  * @param staying the other members that are not draining
  */
-record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space space, SpaceStatus status) {
+record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space space, GroupStatus status) {
     /** @throws Refusal if the space needs the member's vote, and cannot give it to another node */
     void requirePossible() {
         if (!voters().contains(member) || hasMajorityWithout()) {
             return;
         }
-        boolean canMoveVote = status.getSpareVoters() >= 0
+        boolean canMoveVote = status.spareVoters() >= 0
                 && (space.paxos().isPresent()
                         ? isReplaceable()
                         : space.survival() == Survival.NODE
                                 || placement().lack(staying).isEmpty());
-        if (!canMoveVote && !status.getPaxos().getJoint()) {
+        if (!canMoveVote && !status.changesAcceptors()) {
             throw new Refusal("Space " + space.name() + " would have no majority without " + member
                     + ". Start its voters, add a member that can replace it, or delete the space.");
         }
@@ -36,7 +34,7 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
         if (voters().isEmpty()) {
             return Optional.of("is not open on all nodes yet");
         }
-        if (status.getPaxos().getJoint()) {
+        if (status.changesAcceptors()) {
             return Optional.of("is copying keys to a new acceptor");
         }
         if (space.paxos().isEmpty() && !members.containsAll(voters())) {
@@ -46,13 +44,13 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
             return Optional.empty();
         }
         if (isReplaceable()) {
-            return Optional.of(SpaceHealthText.move(status).orElse("is adding a voter"));
+            return Optional.of(status.move().orElse("is adding a voter"));
         }
         return hasMajorityWithout() ? Optional.empty() : Optional.of("still needs the vote of " + member);
     }
 
     private VoterPlacement placement() {
-        return space.placement(status.getHome().isEmpty() ? space.home() : status.getHome());
+        return space.placement(status.home().isEmpty() ? space.home() : status.home());
     }
 
     private boolean isReplaceable() {
@@ -65,18 +63,14 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
 
     /** The member stops when it is removed from the cluster, which is before the space can take its vote away. */
     private boolean hasMajorityWithout() {
-        return status.getReplicasList().stream()
-                        .filter(each -> each.getVoter()
-                                && each.getReady()
-                                && !each.getNode().equals(member.name()))
-                        .count()
+        return status.nodes(each -> each.voter() && each.ready() && !each.node().equals(member.name()))
+                        .size()
                 > voters().size() / 2;
     }
 
     private List<NodeId> voters() {
-        return status.getReplicasList().stream()
-                .filter(ReplicaStatus::getVoter)
-                .map(each -> new NodeId(each.getNode()))
+        return status.nodes(GroupStatus.Replica::voter).stream()
+                .map(NodeId::new)
                 .toList();
     }
 }

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,15 +17,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import meridian.access.Access;
-import meridian.access.Authorizer;
-import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
-import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
@@ -33,12 +31,9 @@ import meridian.component.RunningComponent;
 import meridian.net.Service;
 import meridian.paxos.Proposer;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SpaceStatus;
-import meridian.protocol.SurveyResponse;
 import meridian.raft.Failures;
+import meridian.raft.Member;
 import meridian.raft.Replicator;
-import meridian.server.AdminHandler;
-import meridian.server.AdminResponse;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -68,7 +63,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final GroupHost host;
     private final SpaceVerifier verifier;
     private final CatalogueChanges changes;
-    private final AdminAuth guard;
+
     private final NodeContext node;
     private volatile boolean closing;
 
@@ -101,7 +96,6 @@ final class RunningSpaces implements Spaces, RunningComponent {
         this.placement = new PlacementJob(host, context);
         this.changes = context.changes();
         this.verifier = new SpaceVerifier(node, host, context);
-        this.guard = new AdminAuth(node);
     }
 
     private CompletableFuture<Map<NodeId, NodeState>> takeCensus() {
@@ -322,7 +316,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
-    public CompletableFuture<SurveyResponse> survey() {
+    public CompletableFuture<Survey> survey() {
         // Read before querying the other nodes, or they would seem to lag by the writes made while waiting for one of
         // them.
         Catalogue catalogue = first.catalogue();
@@ -330,52 +324,38 @@ final class RunningSpaces implements Spaces, RunningComponent {
         Map<Space, Optional<Replicator.Status>> groups = new LinkedHashMap<>();
         catalogue.spaces().forEach(space -> groups.put(space, group(space)));
         return census.take().thenApply(received -> {
-            SpaceHealth survey = new SpaceHealth(catalogue, received);
-            SurveyResponse.Builder all = SurveyResponse.newBuilder()
-                    .addSpaces(survey.describe(
-                            SpaceStatus.newBuilder().setName(DEFAULT).setHome(catalogue.home()), 0, own));
-            groups.forEach((space, group) -> {
-                SpaceStatus.Builder status = SpaceStatus.newBuilder()
-                        .setName(space.name())
-                        .setHome(space.home())
-                        .setSurvive(space.survival().word())
-                        .setPort(first.ownPort(space))
-                        .setBasePort(space.port())
-                        .setConfiguredHome(space.home())
-                        .setReadLeases(space.hasReadLeases())
-                        .addAllWantedVoters(catalogue.votersOf(space.number()).stream()
-                                .map(NodeId::name)
-                                .toList())
-                        .setSpareVoters(-1);
-                all.addSpaces(group.map(open -> space.paxos()
-                                .map(paxos -> survey.describe(status, space.number(), paxos, own.members()))
-                                .orElseGet(() -> survey.describe(status, space.number(), open)))
-                        .orElseGet(() -> space.isEverywhere() ? status.build() : survey.describe(status, space)));
-            });
-            catalogue.sitesOf(own.members()).stream()
-                    .map(Site::region)
-                    .distinct()
-                    .sorted()
-                    .forEach(region -> all.addRegions(survey.region(region, own.members())));
-            return all.build();
+            SpaceHealth health = new SpaceHealth(catalogue, received);
+            List<SpaceStatus> all = new ArrayList<>();
+            all.add(SpaceStatus.of(
+                    DEFAULT, "", 0, false, health.describe(0, catalogue.home(), List.of(), own), List.of()));
+            groups.forEach((space, group) -> all.add(describe(health, space, group, own.members())));
+            return new Survey(
+                    all,
+                    catalogue.sitesOf(own.members()).stream()
+                            .map(Site::region)
+                            .distinct()
+                            .sorted()
+                            .map(region -> health.region(region, own.members()))
+                            .toList());
         });
     }
 
-    @Override
-    public CompletableFuture<SurveyResponse> survey(Caller caller) {
-        return survey().thenApply(survey -> {
-            SurveyResponse.Builder visible = survey.toBuilder().clearSpaces();
-            Authorizer user = new Authorizer(first.control().access(), caller);
-            survey.getSpacesList().stream()
-                    .filter(space -> Spaces.isVisible(space.getName(), user))
-                    .forEach(visible::addSpaces);
-            if (user.admin().isPresent()) {
-                visible.getSpacesBuilderList()
-                        .forEach(space -> space.getShardsBuilderList()
-                                .forEach(shard -> shard.clearStart().clearEnd()));
-            }
-            return visible.build();
-        });
+    private SpaceStatus describe(
+            SpaceHealth health, Space space, Optional<Replicator.Status> open, List<Member> members) {
+        List<String> wanted = health.catalogue().votersOf(space.number()).stream()
+                .map(NodeId::name)
+                .toList();
+        List<SpaceStatus.Shard> shards = space.isEverywhere() ? List.of() : health.shards(space);
+        GroupStatus group = space.isEverywhere()
+                ? open.map(raft -> space.paxos()
+                                .map(paxos -> health.describe(space.number(), paxos, members))
+                                .orElseGet(() -> health.describe(space.number(), space.home(), wanted, raft)))
+                        .orElseGet(() -> GroupStatus.of(space.home(), "", List.of(), wanted))
+                : GroupStatus.ofShards(
+                        space.home(),
+                        shards.stream().map(SpaceStatus.Shard::group).toList());
+        return SpaceStatus.of(
+                space.name(), space.survival().word(), first.ownPort(space), space.hasReadLeases(), group, shards);
     }
 
     @Override
@@ -437,7 +417,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
-        return survey().get().getSpacesList().stream().map(SpaceImpact::of).toList();
+        return survey().get().spaces().stream().map(SpaceImpact::of).toList();
     }
 
     private List<Handover> handovers(NodeId member) throws InterruptedException, ExecutionException {
@@ -445,19 +425,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
         List<Site> staying = first.stayingSites(catalogue).stream()
                 .filter(site -> !site.node().equals(member))
                 .toList();
-        return survey().get().getSpacesList().stream()
-                .flatMap(status -> catalogue.space(status.getName()).stream()
-                        .flatMap(space -> SpaceHealthText.groups(status).stream()
+        return survey().get().spaces().stream()
+                .flatMap(status -> catalogue.space(status.name()).stream()
+                        .flatMap(space -> status.groups().stream()
                                 .map(group -> new Handover(member, first.nodes(), staying, space, group))))
                 .toList();
-    }
-
-    @Override
-    public Map<String, AdminHandler> pages() {
-        return Map.of(
-                "GET /survey",
-                guard.forUsers((_, caller) -> AdminResponse.json(
-                        AdminResponse.OK, SpaceHealthText.json(survey(caller).join()))));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package meridian.spaces;
 
-import com.google.protobuf.ByteString;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -8,109 +7,71 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.paxos.Proposer;
-import meridian.protocol.PaxosStatus;
-import meridian.protocol.RegionStatus;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.ShardStatus;
-import meridian.protocol.SpaceStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.store.shard.GroupReport;
 
 /** Computes the current fault tolerance from the voters and the responding nodes. */
 record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
-    /** @param status receives the fields that are not in the catalogue */
-    SpaceStatus describe(SpaceStatus.Builder status, int number, Replicator.Status group) {
-        group.members()
-                .forEach(member -> status.addReplicas(
-                        replica(member.node(), !member.learner(), isReady(number, member, group.committed()))));
-        return withTolerance(status, group.leader());
+    /** Describes a Raft group of which every node has a replica. */
+    GroupStatus describe(int number, String home, List<String> wanted, Replicator.Status group) {
+        return GroupStatus.of(
+                home,
+                group.leader().filter(received::containsKey).map(NodeId::name).orElse(""),
+                replicas(number, group.members().stream(), group.committed()),
+                wanted);
     }
 
-    private ReplicaStatus replica(NodeId node, boolean voter, boolean ready) {
-        return ReplicaStatus.newBuilder()
-                .setNode(node.name())
-                .setRegion(catalogue.region(node))
-                .setVoter(voter)
-                .setReady(ready)
-                .build();
+    private List<GroupStatus.Replica> replicas(int number, Stream<Member> members, long committed) {
+        return members.map(member -> replica(member.node(), !member.learner(), isReady(number, member, committed)))
+                .toList();
     }
 
-    /** For a space that only some nodes have. It tolerates what each of its shards tolerates. */
-    SpaceStatus describe(SpaceStatus.Builder status, Space space) {
-        List<ShardStatus> shards = serving(space).stream().map(this::describe).toList();
-        List<SpaceStatus> groups = shards.stream().map(ShardStatus::getGroup).toList();
-        Map<String, ReplicaStatus> nodes = new TreeMap<>();
-        groups.forEach(group -> group.getReplicasList()
-                .forEach(replica -> nodes.merge(
-                        replica.getNode(),
-                        replica,
-                        (one, other) -> one.getVoter() && !(other.getVoter() && one.getReady()) ? one : other)));
-        nodes.values().stream()
-                .map(ReplicaStatus::getRegion)
-                .distinct()
-                .sorted()
-                .filter(region -> groups.stream()
-                        .allMatch(group -> spare(
-                                        group.getReplicasList(),
-                                        each -> !each.getRegion().equals(region))
-                                >= 0))
-                .forEach(status::addCanLose);
-        return status.setCopies(space.replication().copies())
-                .setSharded(space.replication().sharded())
-                .addAllShards(shards)
-                .addAllReplicas(nodes.values())
-                .addAllWantedVoters(groups.stream()
-                        .flatMap(group -> group.getWantedVotersList().stream())
-                        .distinct()
-                        .sorted()
-                        .toList())
-                .setLeader(
-                        groups.stream().anyMatch(group -> group.getLeader().isEmpty())
-                                ? ""
-                                : groups.getFirst().getLeader())
-                .setSpareVoters(groups.stream()
-                        .mapToInt(SpaceStatus::getSpareVoters)
-                        .min()
-                        .orElseThrow())
-                .build();
+    private GroupStatus.Replica replica(NodeId node, boolean voter, boolean ready) {
+        return new GroupStatus.Replica(node.name(), catalogue.region(node), voter, ready, Proposer.Counts.NONE);
     }
 
-    private ShardStatus describe(Group group) {
+    /** Describes the shards of a space that only some nodes have. */
+    List<SpaceStatus.Shard> shards(Space space) {
+        return serving(space).stream().map(this::describe).toList();
+    }
+
+    private SpaceStatus.Shard describe(Group group) {
         int number = group.number();
         Optional<GroupReport> leader = leader(number);
-        SpaceStatus.Builder status = SpaceStatus.newBuilder()
-                .setHome(group.home())
-                .addAllWantedVoters(group.voters().stream().map(NodeId::name).toList());
-        leader.ifPresentOrElse(
-                report -> report.members().stream()
-                        .sorted(Comparator.comparing(Member::node))
-                        .forEach(member -> status.addReplicas(replica(
-                                member.node(), !member.learner(), isReady(number, member, report.committed())))),
-                () -> group.nodes()
-                        .all()
-                        .forEach(node -> status.addReplicas(
-                                replica(node, true, progress(number, node).isPresent()))));
-        return ShardStatus.newBuilder()
-                .setNumber(number)
-                .setStart(ByteString.copyFrom(group.range().start().array()))
-                .setEnd(ByteString.copyFrom(group.range().end().array()))
-                .setSizeBytes(size(number).orElse(-1))
-                .setRequestsPerSecond(reports(number)
-                        .mapToLong(GroupReport::requestsPerSecond)
-                        .sum())
-                .setSplitting(
-                        group.isSplitting() || catalogue.group(group.parent()).isPresent())
-                .setTransactions(leader.map(GroupReport::transactions).orElse(0))
-                .setGroup(withTolerance(status, leader.map(GroupReport::node)))
-                .build();
+        GroupStatus status = GroupStatus.of(
+                group.home(),
+                leader.map(GroupReport::node)
+                        .filter(received::containsKey)
+                        .map(NodeId::name)
+                        .orElse(""),
+                leader.map(report -> replicas(
+                                number,
+                                report.members().stream().sorted(Comparator.comparing(Member::node)),
+                                report.committed()))
+                        .orElseGet(() -> group.nodes().all().stream()
+                                .map(node -> replica(
+                                        node, true, progress(number, node).isPresent()))
+                                .toList()),
+                group.voters().stream().map(NodeId::name).toList());
+        boolean splitting =
+                group.isSplitting() || catalogue.group(group.parent()).isPresent();
+        return new SpaceStatus.Shard(
+                number,
+                group.range().start(),
+                SpaceStatus.Shard.describe(group.range()),
+                size(number).orElse(-1),
+                reports(number).mapToLong(GroupReport::requestsPerSecond).sum(),
+                leader.map(GroupReport::transactions).orElse(0),
+                splitting,
+                status.activity(splitting),
+                status);
     }
 
     /** The groups that have the keys now, in key order. */
@@ -146,55 +107,41 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
                 .orElse(OptionalLong.empty());
     }
 
-    private SpaceStatus withTolerance(SpaceStatus.Builder status, Optional<NodeId> leader) {
-        List<ReplicaStatus> replicas = status.getReplicasList();
-        replicas.stream()
-                .map(ReplicaStatus::getRegion)
+    /** Describes a Paxos space, which each node serves. */
+    GroupStatus describe(int number, Configuration paxos, List<Member> members) {
+        List<GroupStatus.Replica> replicas = Stream.concat(
+                        members.stream().map(Member::node), paxos.all().stream().map(AcceptorId::node))
                 .distinct()
                 .sorted()
-                .filter(region -> spare(replicas, each -> !each.getRegion().equals(region)) >= 0)
-                .forEach(status::addCanLose);
-        return status.setSpareVoters(spare(replicas, _ -> true))
-                .setLeader(
-                        leader.filter(received::containsKey).map(NodeId::name).orElse(""))
-                .build();
-    }
-
-    /** As above for a Paxos space, which each node serves. */
-    SpaceStatus describe(SpaceStatus.Builder status, int number, Configuration paxos, List<Member> members) {
-        Stream.concat(members.stream().map(Member::node), paxos.all().stream().map(AcceptorId::node))
-                .distinct()
-                .sorted()
-                .forEach(node -> {
+                .map(node -> {
                     Optional<AcceptorId> acceptor = paxos.acceptors().stream()
                             .filter(each -> each.node().equals(node))
                             .findFirst();
-                    Proposer.Counts counts = progress(number, node)
-                            .map(NodeState.Progress::proposer)
-                            .orElse(Proposer.Counts.NONE);
-                    status.addReplicas(ReplicaStatus.newBuilder()
-                            .setNode(node.name())
-                            .setRegion(catalogue.region(node))
-                            .setVoter(acceptor.isPresent())
-                            .setReady(acceptor.map(each -> responses(number, each))
-                                    .orElse(progress(number, node).isPresent()))
-                            .setProposals(counts.proposals())
-                            .setRounds(counts.rounds())
-                            .setConflicts(counts.conflicts())
-                            .setFailures(counts.failures()));
-                });
-        catalogue.sitesOf(members).stream()
+                    Optional<NodeState.Progress> progress = progress(number, node);
+                    return new GroupStatus.Replica(
+                            node.name(),
+                            catalogue.region(node),
+                            acceptor.isPresent(),
+                            acceptor.map(each -> responses(number, each)).orElse(progress.isPresent()),
+                            progress.map(NodeState.Progress::proposer).orElse(Proposer.Counts.NONE));
+                })
+                .toList();
+        List<String> canLose = catalogue.sitesOf(members).stream()
                 .map(Site::region)
                 .distinct()
                 .sorted()
                 .filter(region -> paxos.spare(each -> responses(number, each)
                                 && !catalogue.region(each.node()).equals(region))
                         >= 0)
-                .forEach(status::addCanLose);
-        return status.clearHome()
-                .setSpareVoters(paxos.spare(each -> responses(number, each)))
-                .setPaxos(PaxosStatus.newBuilder().setEpoch(paxos.epoch()).setJoint(paxos.isJoint()))
-                .build();
+                .toList();
+        return new GroupStatus(
+                "",
+                "",
+                replicas,
+                List.of(),
+                paxos.spare(each -> responses(number, each)),
+                canLose,
+                new GroupStatus.Paxos(paxos.epoch(), paxos.isJoint()));
     }
 
     Optional<NodeState.Progress> progress(int number, NodeId node) {
@@ -206,17 +153,6 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
         return progress(number, acceptor.node())
                 .filter(each -> each.incarnation() == acceptor.incarnation())
                 .isPresent();
-    }
-
-    /** The number of ready voters beyond a majority, among those that are left. */
-    private static int spare(List<ReplicaStatus> replicas, Predicate<ReplicaStatus> left) {
-        List<ReplicaStatus> voters =
-                replicas.stream().filter(ReplicaStatus::getVoter).toList();
-        return (int) voters.stream()
-                        .filter(ReplicaStatus::getReady)
-                        .filter(left)
-                        .count()
-                - (voters.size() / 2 + 1);
     }
 
     boolean isReady(int number, Member member, long committed) {
@@ -237,17 +173,16 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
                         > voters.size() / 2;
     }
 
-    RegionStatus region(String name, List<Member> members) {
+    Survey.Region region(String name, List<Member> members) {
         List<NodeId> nodes = members.stream()
                 .map(Member::node)
                 .filter(node -> catalogue.region(node).equals(name))
                 .toList();
-        return RegionStatus.newBuilder()
-                .setName(name)
-                .setNodes(nodes.size())
-                .setNodesUp((int) nodes.stream().filter(received::containsKey).count())
-                .putAllRoundTripMillis(roundTripMillis(name))
-                .build();
+        return new Survey.Region(
+                name,
+                nodes.size(),
+                (int) nodes.stream().filter(received::containsKey).count(),
+                roundTripMillis(name));
     }
 
     Map<String, Double> roundTripMillis(String from) {

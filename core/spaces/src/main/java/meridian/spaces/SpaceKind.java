@@ -18,7 +18,7 @@ import meridian.server.config.Kinds;
 import org.jspecify.annotations.Nullable;
 
 /** Spaces as resources of the administration API. */
-public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceKind.Status> {
+public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     public static final SpaceKind KIND = new SpaceKind();
 
     public static final ApiCall<Move, Boolean> MOVE = new ApiCall<>(
@@ -32,6 +32,11 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceKind.Stat
             "Begins to split a shard in two, and returns the number of shards before.",
             Split.class,
             Integer.class);
+
+    public static final ApiCall<ApiCall.None, Survey> SURVEY = ApiCall.of(
+            "GET regions",
+            "Returns the regions and the spaces that you may see, as this node sees them now.",
+            Survey.class);
 
     private enum Protocol {
         RAFT,
@@ -50,59 +55,6 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceKind.Stat
             int port,
             int quotaMib) {}
 
-    /**
-     * @param joint whether an acceptor of a Paxos space is being replaced
-     * @param voters such as {@code ap 1, eu 2, us 1 of 2}
-     * @param move what is left of a change of voters
-     * @param spareVoters how many can fail; negative without a majority
-     * @param keepsPromise whether it currently meets its survival goal
-     */
-    public record Status(
-            String name,
-            String kind,
-            long epoch,
-            boolean joint,
-            String home,
-            String survive,
-            int port,
-            String leader,
-            String leaderRegion,
-            String voters,
-            String move,
-            int spareVoters,
-            String canLose,
-            boolean keepsPromise,
-            List<Replica> replicas,
-            boolean sharded,
-            boolean readLeases,
-            int copies,
-            List<Shard> shards) {}
-
-    /** The counts are of its proposals in a Paxos space. */
-    public record Replica(
-            String node,
-            String region,
-            boolean voter,
-            long proposals,
-            long rounds,
-            long conflicts,
-            long failures,
-            boolean ready) {}
-
-    /** @param bytes negative if unknown */
-    public record Shard(
-            int number,
-            String range,
-            long bytes,
-            long requestsPerSecond,
-            long transactions,
-            String home,
-            String leader,
-            String activity,
-            List<String> voters,
-            List<String> ready,
-            List<String> wanted) {}
-
     public record Move(
             String name,
 
@@ -120,7 +72,7 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceKind.Stat
             String at) {}
 
     private SpaceKind() {
-        super("spaces", "space", "", Status.class);
+        super("spaces", "space", "", SpaceStatus.class);
     }
 
     @Override

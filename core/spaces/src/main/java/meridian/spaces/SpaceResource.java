@@ -24,22 +24,19 @@ import meridian.component.api.Quota;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.RegionStatus;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SpaceStatus;
-import meridian.protocol.SurveyResponse;
 import meridian.server.Refusal;
 import meridian.store.Reply;
 
 /** Serves {@link SpaceKind}. Users see the spaces in which they have a grant, and only root changes them. */
 record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, NodeContext node)
-        implements Resource<SpaceKind.Spec, SpaceKind.Status> {
+        implements Resource<SpaceKind.Spec, SpaceStatus> {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(2);
     private static final int MIB_SHIFT = 20;
 
     void register() {
         node.api().serve(this);
+        node.api().forAllUsers().local(SpaceKind.SURVEY, (request, _) -> survey(request));
         Endpoints api = node.api().forRoot();
         api.audited(SpaceKind.MOVE, (_, move) -> {
             var _ = Declaration.awaitSites(node.cluster());
@@ -52,6 +49,10 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
         api.audited(
                 SpaceKind.SPLIT,
                 (_, split) -> split(split.name(), Bytes.utf8(Objects.requireNonNullElse(split.at(), ""))));
+    }
+
+    private Survey survey(Request request) {
+        return spaces.survey().join().visibleTo(request.user());
     }
 
     private static boolean done(CompletableFuture<Reply<Boolean>> change) {
@@ -92,8 +93,13 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
 
     @Override
     public Optional<String> denial(Authorizer user, Use use, String name) {
-        boolean reads = use == Use.SEE || use == Use.READ_SPEC;
-        return reads && Spaces.isVisible(name, user) ? Optional.empty() : Denials.ofRoot(user);
+        return use.isRead() && Spaces.isVisible(name, user)
+                ? Optional.empty()
+                : Denials.ofRoot(user)
+                        .map(root -> use.isRead()
+                                ? "Permission denied: a role must grant a permission with `--on " + Spaces.kindOf(name)
+                                        + "`."
+                                : root);
     }
 
     /** Operators need the list most when there is no leader. */
@@ -132,7 +138,7 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
     }
 
     @Override
-    public SpaceKind.Status status(Request request, String name) {
+    public SpaceStatus status(Request request, String name) {
         return describe(request, List.of(name)).stream()
                 .findFirst()
                 .orElseThrow(() -> Refusal.notFound("space", name))
@@ -140,12 +146,10 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
     }
 
     @Override
-    public List<Item<SpaceKind.Status>> describe(Request request, List<String> names) {
-        return spaces.survey(request.caller()).join().getSpacesList().stream()
-                .filter(space -> names.contains(space.getName()))
-                .flatMap(space -> find(space.getName())
-                        .map(spec -> kind().item(space.getName(), spec, SpaceHealthText.status(space)))
-                        .stream())
+    public List<Item<SpaceStatus>> describe(Request request, List<String> names) {
+        return survey(request).spaces().stream()
+                .filter(space -> names.contains(space.name()))
+                .flatMap(space -> find(space.name()).map(spec -> kind().item(space.name(), spec, space)).stream())
                 .toList();
     }
 
@@ -218,24 +222,22 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
                 .setQuotaBytes((long) spec.quotaMib() << MIB_SHIFT)
                 .build()));
         Poll.until(READY_TIMEOUT, () -> {
-            SurveyResponse survey = spaces.survey().join();
-            return survey.getSpacesList().stream()
-                    .anyMatch(space -> space.getName().equals(name) && isServed(space, survey));
+            Survey survey = spaces.survey().join();
+            return survey.space(name).filter(space -> isServed(space, survey)).isPresent();
         });
     }
 
     /** Returns whether it is served from its home region, and by all nodes that are up. */
-    private static boolean isServed(SpaceStatus space, SurveyResponse survey) {
-        if (space.getCopies() > 0) {
-            return space.getShardsList().stream()
-                    .allMatch(shard -> SpaceHealthText.isLedFromHome(shard.getGroup())
-                            && SpaceHealthText.activity(shard).isEmpty());
+    private static boolean isServed(SpaceStatus space, Survey survey) {
+        if (!space.shards().isEmpty()) {
+            return space.shards().stream()
+                    .allMatch(shard ->
+                            shard.group().ledFromHome() && shard.activity().isEmpty());
         }
-        return (space.hasPaxos() || SpaceHealthText.isLedFromHome(space))
-                && SpaceHealthText.nodes(space, ReplicaStatus::getReady).size()
-                        >= survey.getRegionsList().stream()
-                                .mapToInt(RegionStatus::getNodesUp)
-                                .sum();
+        GroupStatus group = space.group();
+        return (group.paxos() != null || group.ledFromHome())
+                && group.nodes(GroupStatus.Replica::ready).size()
+                        >= survey.regions().stream().mapToInt(Survey.Region::up).sum();
     }
 
     @Override

@@ -2,12 +2,10 @@ package meridian.spaces;
 
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Authorizer;
-import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
 import meridian.store.Store;
 
@@ -56,13 +54,7 @@ public interface Spaces {
      */
     CompletableFuture<Reply<Boolean>> split(String name, Bytes key);
 
-    CompletableFuture<SurveyResponse> survey();
-
-    /**
-     * Reports the state of the spaces that are {@link #isVisible visible} to the caller. The bounds of shards are derived from keys,
-     * so only root gets them.
-     */
-    CompletableFuture<SurveyResponse> survey(Caller caller);
+    CompletableFuture<Survey> survey();
 
     static boolean isVisible(String name, Authorizer user) {
         return name.equals(DEFAULT) || user.hasAny(kindOf(name));

@@ -9,8 +9,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SpaceStatus;
+import meridian.paxos.Proposer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,15 +48,12 @@ class HandoverTest {
         List<Site> sites = Stream.of(staying.split(" "))
                 .map(node -> new Site(new NodeId(node), "eu", node))
                 .toList();
-        List<ReplicaStatus> replicas = Stream.of(voters.split(" "))
+        List<GroupStatus.Replica> replicas = Stream.of(voters.split(" "))
                 .filter(voter -> !voter.isEmpty())
-                .map(voter -> ReplicaStatus.newBuilder()
-                        .setNode(voter.replace("?", ""))
-                        .setVoter(true)
-                        .setReady(!voter.endsWith("?"))
-                        .build())
+                .map(voter -> new GroupStatus.Replica(
+                        voter.replace("?", ""), "", true, !voter.endsWith("?"), Proposer.Counts.NONE))
                 .toList();
-        int ready = (int) replicas.stream().filter(ReplicaStatus::getReady).count();
+
         return new Handover(
                 leaving,
                 Stream.concat(Stream.of(leaving), sites.stream().map(Site::node))
@@ -65,9 +61,6 @@ class HandoverTest {
                 sites,
                 new Space(
                         1, "orders", "eu", Survival.ZONE, 0, 0, 0, List.of(), Optional.empty(), Replication.EVERYWHERE),
-                SpaceStatus.newBuilder()
-                        .addAllReplicas(replicas)
-                        .setSpareVoters(ready - replicas.size() / 2 - 1)
-                        .build());
+                GroupStatus.of("", "", replicas, List.of()));
     }
 }

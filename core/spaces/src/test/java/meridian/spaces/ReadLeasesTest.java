@@ -19,7 +19,7 @@ class ReadLeasesTest {
         try (TestCluster cluster =
                 TestCluster.inRegions("eu").with(new SpacesComponent()).start()) {
             Spaces spaces = cluster.node(0).services().use(Spaces.class);
-            await(1, () -> spaces.survey().join().getRegionsCount());
+            await(1, () -> spaces.survey().join().regions().size());
             CreateSpaceRequest request = CreateSpaceRequest.newBuilder()
                     .setName("bank")
                     .setSurvive("none")

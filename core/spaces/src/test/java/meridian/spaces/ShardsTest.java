@@ -20,7 +20,6 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.ShardStatus;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.WatchQuery;
@@ -52,12 +51,12 @@ class ShardsTest {
                             split(spaces, "bank", Bytes.EMPTY);
                             spaces.awaitStatus(
                                     "bank",
-                                    bank -> bank.getShardsCount() == 2
-                                            && bank.getShardsList().stream().noneMatch(ShardStatus::getSplitting));
+                                    bank -> bank.shards().size() == 2
+                                            && bank.shards().stream().noneMatch(SpaceStatus.Shard::splitting));
                             done(() -> spaces.api().setHome("bank", Bytes.utf8("us/"), "us"));
                             spaces.awaitStatus(
                                     "bank",
-                                    bank -> isSettledIn(bank.getShards(1).getGroup(), "us"));
+                                    bank -> isSettledIn(bank.shards().get(1).group(), "us"));
                         },
                         primed(store),
                         "eu/ann",
@@ -100,14 +99,15 @@ class ShardsTest {
                 .toList();
     }
 
-    private static List<ShardStatus> shards(TestCluster cluster) {
+    private static List<SpaceStatus.Shard> shards(TestCluster cluster) {
         return cluster.node(0)
                 .services()
                 .use(Spaces.class)
                 .survey()
                 .join()
-                .getSpaces(1)
-                .getShardsList();
+                .spaces()
+                .get(1)
+                .shards();
     }
 
     /** Returns the bytes that each node stores, once no shard is splitting or moving and they meet the condition. */
@@ -118,17 +118,16 @@ class ShardsTest {
                 shards -> shards.stream().allMatch(ShardsTest::isSettled) && condition.test(bytesByNode(shards))));
     }
 
-    private static boolean isSettled(ShardStatus shard) {
-        return SpaceHealthText.activity(shard).isEmpty()
-                && shard.getGroup().getReplicasCount() == shard.getGroup().getWantedVotersCount()
-                && shard.getSizeBytes() > 0;
+    private static boolean isSettled(SpaceStatus.Shard shard) {
+        return shard.activity().isEmpty()
+                && shard.group().replicas().size() == shard.group().wanted().size()
+                && shard.bytes() > 0;
     }
 
-    private static Map<String, Long> bytesByNode(List<ShardStatus> shards) {
+    private static Map<String, Long> bytesByNode(List<SpaceStatus.Shard> shards) {
         Map<String, Long> bytes = new TreeMap<>();
-        shards.forEach(shard -> shard.getGroup()
-                .getReplicasList()
-                .forEach(replica -> bytes.merge(replica.getNode(), shard.getSizeBytes(), Long::sum)));
+        shards.forEach(shard ->
+                shard.group().replicas().forEach(replica -> bytes.merge(replica.node(), shard.bytes(), Long::sum)));
         return bytes;
     }
 
@@ -143,7 +142,7 @@ class ShardsTest {
             IntStream.range(0, keys)
                     .forEach(i -> put(store, Bytes.wrap(new byte[10_000]), "%03d".formatted(i * 77 % keys)));
             long onThree = Collections.max(awaitSettled(
-                            cluster, _ -> shards(cluster).stream().allMatch(shard -> shard.getSizeBytes() <= 1 << 20))
+                            cluster, _ -> shards(cluster).stream().allMatch(shard -> shard.bytes() <= 1 << 20))
                     .values());
 
             IntStream.range(0, 3).forEach(_ -> cluster.add());
@@ -151,7 +150,8 @@ class ShardsTest {
             System.out.println("bytes per node: " + onThree + " on three nodes, then " + onSix);
             cluster.stop(1);
             awaitSettled(cluster, bytes -> !bytes.containsKey("n2"));
-            assertThat(shards(cluster)).allMatch(shard -> shard.getGroup().getReplicasCount() == 3);
+            assertThat(shards(cluster))
+                    .allMatch(shard -> shard.group().replicas().size() == 3);
             assertThat(new TestSpaces(cluster, 5).all("events")).hasSize(keys);
 
             // It returns with replicas that their groups have removed.
@@ -200,7 +200,7 @@ class ShardsTest {
             await(
                     true,
                     () -> shards(cluster).stream()
-                            .allMatch(shard -> SpaceHealthText.activity(shard).isEmpty()));
+                            .allMatch(shard -> shard.activity().isEmpty()));
             put(store, Bytes.EMPTY, keys.toArray(String[]::new));
             assertThat(spaces.api().create(sharded("more").build()).join())
                     .asString()

@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SpaceStatus;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
 import meridian.store.Store;
@@ -91,7 +90,9 @@ class SpacePlacementTest {
                 String name = "n" + (node + 1);
                 for (String space : spaces) {
                     last.awaitStatus(
-                            space, status -> nonVoters(status, false).contains(name) && status.getSpareVoters() > 0);
+                            space,
+                            status -> nonVoters(status, false).contains(name)
+                                    && status.group().spareVoters() > 0);
                 }
             }
             for (String space : spaces) {
@@ -113,12 +114,13 @@ class SpacePlacementTest {
 
     private static void move(TestSpaces spaces, String home) {
         done(() -> spaces.api().setHome("orders", home));
-        assertThat(SpaceHealthText.voters(spaces.awaitStatus("orders", space -> isSettledIn(space, home))))
+        assertThat(spaces.awaitStatus("orders", space -> isSettledIn(space.group(), home))
+                        .voters())
                 .matches(home + " \\d");
     }
 
     private static List<String> nonVoters(SpaceStatus space, boolean ready) {
-        return SpaceHealthText.nodes(space, replica -> !replica.getVoter() && replica.getReady() == ready);
+        return space.group().nodes(replica -> !replica.voter() && replica.ready() == ready);
     }
 
     private static String value(Store store) {

@@ -18,8 +18,6 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.RegionStatus;
-import meridian.protocol.SpaceStatus;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
 import meridian.store.Reply;
@@ -52,8 +50,8 @@ class SpacesTest {
     void createSpaces() {
         await(
                 Set.of("eu", "us", "ap"),
-                () -> spaces(EU).survey().join().getRegionsList().stream()
-                        .map(RegionStatus::getName)
+                () -> spaces(EU).survey().join().regions().stream()
+                        .map(Survey.Region::name)
                         .collect(Collectors.toSet()));
         done(() -> spaces(EU).create(request("orders").setHome("us").build()));
         done(() -> spaces(EU).create(request("carts").setKind("paxos").build()));
@@ -107,14 +105,15 @@ class SpacesTest {
         done(() -> put(store(US, "orders"), "home", "before"));
 
         cluster.cut(US);
-        SpaceStatus status = awaitStatus("orders", space -> List.of("n1", "n3").contains(space.getLeader()));
+        SpaceStatus status = awaitStatus(
+                "orders", space -> List.of("n1", "n3").contains(space.group().leader()));
         done(() -> put(store(EU, "orders"), "home", "after"));
 
-        assertThat(status.getReplicasList())
-                .filteredOn(replica -> replica.getRegion().equals("us"))
+        assertThat(status.group().replicas())
+                .filteredOn(replica -> replica.region().equals("us"))
                 .singleElement()
-                .matches(replica -> !replica.getReady());
-        assertThat(status.getCanLoseList()).doesNotContain("eu", "ap");
+                .matches(replica -> !replica.ready());
+        assertThat(status.group().canLose()).doesNotContain("eu", "ap");
         assertThat(done(() -> store(US, "orders").readRecent(query("home"), Duration.ofDays(1)))
                         .read()
                         .keyValues())
@@ -136,7 +135,7 @@ class SpacesTest {
 
         done(() -> spaces(EU).setHome(Spaces.DEFAULT, home));
 
-        awaitStatus(Spaces.DEFAULT, space -> space.getLeader().equals(home.equals("ap") ? "n3" : "n1"));
+        awaitStatus(Spaces.DEFAULT, space -> space.group().leader().equals(home.equals("ap") ? "n3" : "n1"));
     }
 
     @Test
@@ -156,7 +155,10 @@ class SpacesTest {
         CreateSpaceRequest again =
                 request("reused").setHome("eu").setSurvive("none").build();
         done(() -> spaces(EU).create(request("reused").setHome("eu").build()));
-        awaitStatus("reused", space -> space.getLeader().equals("n1") && space.getCanLoseCount() == 3);
+        awaitStatus(
+                "reused",
+                space -> space.group().leader().equals("n1")
+                        && space.group().canLose().size() == 3);
         done(() -> put(store(EU, "reused"), "k", "old"));
         Path replica = cluster.dataFolder(EU).resolve("spaces/3"); // After the two shared spaces.
         assertThat(replica).exists();
@@ -168,7 +170,7 @@ class SpacesTest {
 
         cluster.heal(US);
         done(() -> spaces(EU).create(again));
-        awaitStatus("reused", space -> space.getLeader().equals("n1"));
+        awaitStatus("reused", space -> space.group().leader().equals("n1"));
         assertThat(values(store(EU, "reused"), "k")).isEmpty();
     }
 
@@ -198,21 +200,15 @@ class SpacesTest {
 
     /** Both shared spaces have a ready voter in each region, and the leader of "orders" is at home. */
     private void awaitReplicated() {
-        Predicate<SpaceStatus> replicated = space -> space.getCanLoseCount() == 3
-                && space.getReplicasCount() == 3
-                && space.getReplicasList().stream().allMatch(replica -> replica.getVoter() && replica.getReady());
-        awaitStatus("orders", replicated.and(space -> space.getLeader().equals("n2")));
-        awaitStatus("carts", replicated.and(space -> !space.getPaxos().getJoint()));
+        Predicate<SpaceStatus> replicated = space -> space.group().canLose().size() == 3
+                && space.group().replicas().size() == 3
+                && space.group().replicas().stream().allMatch(replica -> replica.voter() && replica.ready());
+        awaitStatus("orders", replicated.and(space -> space.group().leader().equals("n2")));
+        awaitStatus("carts", replicated.and(space -> !space.group().changesAcceptors()));
     }
 
     private SpaceStatus awaitStatus(String name, Predicate<SpaceStatus> condition) {
-        return await(
-                "space " + name,
-                () -> spaces(EU).survey().join().getSpacesList().stream()
-                        .filter(space -> space.getName().equals(name))
-                        .findFirst()
-                        .orElse(SpaceStatus.getDefaultInstance()),
-                condition);
+        return new TestSpaces(cluster, EU).awaitStatus(name, condition);
     }
 
     private Spaces spaces(int node) {

@@ -17,9 +17,6 @@ import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.component.HttpException;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.RegionStatus;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SpaceStatus;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
@@ -38,33 +35,29 @@ record TestSpaces(TestCluster cluster, int node) {
     Store create(CreateSpaceRequest.Builder request) {
         await(
                 cluster.runningNodes().size(),
-                () -> api().survey().join().getRegionsList().stream()
-                        .filter(region -> !region.getName().isEmpty())
-                        .mapToInt(RegionStatus::getNodesUp)
+                () -> api().survey().join().regions().stream()
+                        .filter(region -> !region.name().isEmpty())
+                        .mapToInt(Survey.Region::up)
                         .sum());
         done(() -> api().create(request.build()));
         awaitStatus(
                 request.getName(),
-                space -> SpaceHealthText.groups(space).stream().allMatch(group -> isSettledIn(group, group.getHome())));
+                space -> space.groups().stream().allMatch(group -> isSettledIn(group, group.home())));
         return store(request.getName());
     }
 
-    static boolean isSettledIn(SpaceStatus group, String region) {
-        return group.getHome().equals(region)
-                && (group.hasPaxos() || group.getWantedVotersCount() > 0)
-                && SpaceHealthText.move(group).isEmpty()
-                && group.getReplicasList().stream().allMatch(ReplicaStatus::getReady)
-                && (group.hasPaxos()
-                        || SpaceHealthText.leader(group)
-                                .filter(leader -> leader.getRegion().equals(region))
-                                .isPresent());
+    static boolean isSettledIn(GroupStatus group, String region) {
+        return group.home().equals(region)
+                && (group.paxos() != null || (!group.wanted().isEmpty() && group.ledFromHome()))
+                && group.move().isEmpty()
+                && group.replicas().stream().allMatch(GroupStatus.Replica::ready);
     }
 
     SpaceStatus awaitStatus(String name, Predicate<SpaceStatus> condition) {
         return await(
                         "the status of " + name,
-                        () -> api().survey().join().getSpacesList().stream()
-                                .filter(space -> space.getName().equals(name))
+                        () -> api().survey().join().spaces().stream()
+                                .filter(space -> space.name().equals(name))
                                 .findAny(),
                         space -> space.filter(condition).isPresent())
                 .orElseThrow();

@@ -157,7 +157,7 @@ class VerifierTest {
                 CreateSpaceRequest.newBuilder().setName("bank").setSharded(true).setSurvive("zone"));
         TestSpaces.put(bank, RIGHT, "a", "z");
         await(true, () -> spaces.api().split("bank", Bytes.utf8("m")).join() instanceof Reply.Done<?>);
-        spaces.awaitStatus("bank", space -> space.getShardsCount() == 2);
+        spaces.awaitStatus("bank", space -> space.shards().size() == 2);
 
         for (int node : cluster.runningNodes()) {
             await(true, () -> {

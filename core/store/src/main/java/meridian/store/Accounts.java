@@ -7,7 +7,6 @@ import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
 import meridian.access.Permission;
-import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
@@ -35,13 +34,6 @@ public interface Accounts {
      * @param lease the lease that the caller wants to attach to such keys, or 0
      */
     CompletableFuture<Reply<Boolean>> mayUse(Permission.Action action, KeyRange range, long lease);
-
-    /**
-     * Checks the caller's permission on a named resource; refused if it is missing. For resources other than keys.
-     *
-     * @param kind the resource kind, such as {@code topic}
-     */
-    CompletableFuture<Reply<Boolean>> mayUse(String kind, Permission.Action action, Bytes name);
 
     CompletableFuture<Reply<List<String>>> users();
 

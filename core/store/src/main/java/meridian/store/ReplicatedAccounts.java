@@ -97,11 +97,6 @@ final class ReplicatedAccounts implements Accounts {
         return may(authorizer -> authorizer.use(action, range, lease));
     }
 
-    @Override
-    public CompletableFuture<Reply<Boolean>> mayUse(String kind, Permission.Action action, Bytes name) {
-        return may(authorizer -> authorizer.use(kind, action, KeyRange.single(name)));
-    }
-
     private CompletableFuture<Reply<Boolean>> may(Function<StoreAuthorizer, Optional<StoreError>> need) {
         // Skipped until this node learns that access control is on: a disabled feature should cost nothing.
         return store.requiresLogin() ? request(need, _ -> true) : CompletableFuture.completedFuture(reader.done(true));

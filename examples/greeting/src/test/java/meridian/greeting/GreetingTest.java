@@ -2,6 +2,9 @@ package meridian.greeting;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +15,7 @@ import meridian.cli.local.LocalCluster;
 import meridian.cli.local.NodeFile;
 import meridian.component.Component;
 import meridian.node.ConfigGuide;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
@@ -115,5 +119,26 @@ class GreetingTest {
                 .contains("\"GreetingSpec\"");
         commands.done("greeting delete fr");
         assertThat(commands.fails("greeting show fr")).contains("Greeting \"fr\" does not exist.");
+    }
+
+    /** The console's build turns them into the types of the page. */
+    @Test
+    void the_schemas_beside_the_page_are_those_of_the_declaration() throws IOException {
+        Path file = Path.of("src/main/web/schemas.json");
+        ObjectNode served = Json.object();
+        Json.read(Http.get(cluster.port(0, "client"), "/api/v1/openapi.json").body())
+                .at("/components/schemas")
+                .forEachEntry((name, schema) -> {
+                    if (name.startsWith("Greeting")) {
+                        served.set(name, schema);
+                    }
+                });
+        if (Boolean.getBoolean("meridian.update")) {
+            Files.writeString(file, served.toPrettyString().replace("\" : ", "\": ") + "\n");
+        }
+
+        assertThat(Json.read(Files.readString(file)))
+                .as("run ./meridian test GreetingTest -Dmeridian.update=true")
+                .isEqualTo(served);
     }
 }

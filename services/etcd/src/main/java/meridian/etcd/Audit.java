@@ -36,16 +36,7 @@ record Audit(AuditTrail trail) {
             "Cluster/MemberPromote",
             "Maintenance/Defragment",
             "Maintenance/MoveLeader",
-            "Maintenance/Snapshot",
-            "meridian.v1.Spaces/CreateSpace",
-            "meridian.v1.Spaces/DeleteSpace",
-            "meridian.v1.Spaces/SetHome",
-            "meridian.v1.Spaces/SetReadLeases",
-            "meridian.v1.Spaces/SplitShard",
-            "meridian.v1.Access/CreateToken",
-            "meridian.v1.Access/RevokeToken",
-            "meridian.v1.Access/GrantPermission",
-            "meridian.v1.Access/RevokePermission");
+            "Maintenance/Snapshot");
 
     private static final Set<String> WRITES = Set.of(
             "KV/Put",

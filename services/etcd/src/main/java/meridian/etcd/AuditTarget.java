@@ -30,19 +30,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import meridian.protocol.AcquireRequest;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.CreateTokenRequest;
-import meridian.protocol.DeleteSpaceRequest;
-import meridian.protocol.GrantPermissionRequest;
-import meridian.protocol.ListPermissionsRequest;
-import meridian.protocol.ListTokensRequest;
 import meridian.protocol.ReleaseRequest;
-import meridian.protocol.Resource;
-import meridian.protocol.RevokePermissionRequest;
-import meridian.protocol.RevokeTokenRequest;
-import meridian.protocol.SetHomeRequest;
-import meridian.protocol.SetReadLeasesRequest;
-import meridian.protocol.SplitShardRequest;
 
 /** A short description of a request's target, without values or passwords. */
 final class AuditTarget {
@@ -64,11 +52,7 @@ final class AuditTarget {
                     case MemberAddRequest add -> String.join(",", add.getPeerURLsList());
                     case MemberRemoveRequest remove -> "member " + Long.toHexString(remove.getID());
                     case MemberPromoteRequest promote -> "member " + Long.toHexString(promote.getID());
-                    case CreateSpaceRequest create -> "space " + create.getName();
-                    case DeleteSpaceRequest delete -> "space " + delete.getName();
-                    case SetReadLeasesRequest leases -> "space " + leases.getName();
-                    case SplitShardRequest split -> "space " + split.getName();
-                    case SetHomeRequest move -> "space " + move.getName() + ", home " + move.getHome();
+
                     default -> ofAccount(request);
                 };
         return text.length() <= LENGTH_MAX ? text : text.substring(0, LENGTH_MAX) + "…";
@@ -88,22 +72,10 @@ final class AuditTarget {
             case AuthRoleGrantPermissionRequest grant -> "role " + grant.getName() + ", " + permission(grant.getPerm());
             case AuthRoleRevokePermissionRequest revoke ->
                 "role " + revoke.getRole() + ", " + keys(revoke.getKey(), revoke.getRangeEnd());
-            case CreateTokenRequest create -> "token " + create.getTitle() + " of user " + create.getUser();
-            case ListTokensRequest list -> "tokens of user " + list.getUser();
-            case RevokeTokenRequest revoke -> "token " + revoke.getId();
-            case GrantPermissionRequest grant ->
-                "role " + grant.getRole() + ", "
-                        + grant.getPermission().getAction().name().toLowerCase(Locale.ROOT) + " of "
-                        + resource(grant.getPermission().getResource());
-            case RevokePermissionRequest revoke -> "role " + revoke.getRole() + ", " + resource(revoke.getResource());
-            case ListPermissionsRequest list -> "role " + list.getRole();
+
             case ReleaseRequest release -> text(release.getHold().getKey());
             default -> ofCoordination(request);
         };
-    }
-
-    private static String resource(Resource resource) {
-        return resource.getKind() + " " + text(resource.getName()) + (resource.getPrefix() ? "*" : "");
     }
 
     /** The other requests of the Coordination service all have a name. */

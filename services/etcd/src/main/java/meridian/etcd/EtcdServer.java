@@ -22,12 +22,10 @@ import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
-import meridian.component.ResourceKinds;
 import meridian.component.api.Api;
 import meridian.coordination.Coordination;
 import meridian.etcd.http.JsonGateway;
 import meridian.etcd.http.JsonRoutes;
-import meridian.etcd.service.AccessService;
 import meridian.etcd.service.AuthService;
 import meridian.etcd.service.ClusterService;
 import meridian.etcd.service.CoordinationService;
@@ -39,7 +37,6 @@ import meridian.etcd.service.LeaseService;
 import meridian.etcd.service.LockService;
 import meridian.etcd.service.MaintenanceService;
 import meridian.etcd.service.OpenStreams;
-import meridian.etcd.service.SpacesService;
 import meridian.etcd.service.WatchReplies;
 import meridian.etcd.service.WatchService;
 import meridian.server.ReloadedFiles;
@@ -118,9 +115,7 @@ public final class EtcdServer implements AutoCloseable {
         this.large = new LargeRequests(node.map(NodeContext::access), first.interceptor, audit);
         Identity identity = new Identity(cluster, store);
         common.add(new AuthService(identity).definition(first.interceptor));
-        common.add(new AccessService(node.map(each -> ResourceKinds.of(each.report().components().stream())))
-                .definition(first.interceptor));
-        spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
+
         this.api = node.map(NodeContext::api);
         this.server = server(first, config.port().listen().port());
         sockets.every(Duration.ofSeconds(1), unfinished);

@@ -61,15 +61,6 @@ import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import java.util.ArrayList;
 import java.util.List;
-import meridian.protocol.AccessGrpc;
-import meridian.protocol.CreateTokenRequest;
-import meridian.protocol.GrantPermissionRequest;
-import meridian.protocol.ListPermissionsRequest;
-import meridian.protocol.ListTokensRequest;
-import meridian.protocol.Resource;
-import meridian.protocol.ResourcePermission;
-import meridian.protocol.RevokePermissionRequest;
-import meridian.protocol.RevokeTokenRequest;
 
 /**
  * A request for every served method: one that a user without permissions is denied, or any request if the method is
@@ -106,7 +97,7 @@ record AccessContract(String title, String method, boolean open, Request request
         all.addAll(ofMaintenance());
         all.addAll(ofUsers());
         all.addAll(ofRoles());
-        all.addAll(ofTokens());
+
         return all;
     }
 
@@ -349,51 +340,6 @@ record AccessContract(String title, String method, boolean open, Request request
                                 .setRole("keeper")
                                 .setKey(bytes(KEY))
                                 .build()));
-    }
-
-    private static List<AccessContract> ofTokens() {
-        return List.of(
-                closed(
-                        "of others",
-                        AccessGrpc.getCreateTokenMethod(),
-                        CreateTokenRequest.newBuilder().setUser("root").build()),
-                closed("of all", AccessGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance()),
-                closed(
-                        "of others",
-                        AccessGrpc.getListTokensMethod(),
-                        ListTokensRequest.newBuilder().setUser("root").build()),
-                open(
-                        "their own",
-                        AccessGrpc.getListTokensMethod(),
-                        ListTokensRequest.newBuilder().setUser(USER).build()),
-                closed(
-                        "",
-                        AccessGrpc.getRevokeTokenMethod(),
-                        RevokeTokenRequest.newBuilder()
-                                .setId("0123456789abcdef")
-                                .build()),
-                closed(
-                        "",
-                        AccessGrpc.getGrantPermissionMethod(),
-                        GrantPermissionRequest.newBuilder()
-                                .setRole("keeper")
-                                .setPermission(ResourcePermission.newBuilder()
-                                        .setResource(Resource.newBuilder()
-                                                .setKind("topic")
-                                                .setName(bytes(KEY))))
-                                .build()),
-                closed(
-                        "",
-                        AccessGrpc.getRevokePermissionMethod(),
-                        RevokePermissionRequest.newBuilder()
-                                .setRole("keeper")
-                                .setResource(
-                                        Resource.newBuilder().setKind("topic").setName(bytes(KEY)))
-                                .build()),
-                closed(
-                        "",
-                        AccessGrpc.getListPermissionsMethod(),
-                        ListPermissionsRequest.newBuilder().setRole("keeper").build()));
     }
 
     /** A method that is newer than the stubs; it gets an empty request, and its response is ignored. */

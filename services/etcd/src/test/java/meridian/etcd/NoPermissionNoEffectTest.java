@@ -31,15 +31,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import meridian.access.AccessChange;
+import meridian.access.ApiToken;
 import meridian.access.AuditEntry;
+import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
-import meridian.protocol.AccessGrpc;
-import meridian.protocol.CreateTokenRequest;
-import meridian.protocol.CreateTokenResponse;
-import meridian.protocol.RevokeTokenRequest;
+import meridian.component.HttpException;
 import meridian.store.Accounts;
 import meridian.store.Operation;
 import meridian.store.Reply;
@@ -267,40 +266,32 @@ class NoPermissionNoEffectTest {
 
     @Test
     void an_api_token_works_like_a_login_token_until_it_is_revoked() throws Exception {
-        AccessGrpc.AccessBlockingStub anna = AccessGrpc.newBlockingStub(with(annasToken));
+        Accounts anna =
+                fixture.store().as(new Caller.Certified(AccessContract.USER)).accounts();
         trail.clear();
-        CreateTokenResponse created = anna.createToken(CreateTokenRequest.newBuilder()
-                .setUser(AccessContract.USER)
-                .setTitle("ci")
-                .setTtlSeconds(600)
-                .build());
-        Channel program = with(created.getSecret());
+        ApiToken.Issued created = HttpException.unless(
+                        anna.createToken(AccessContract.USER, "ci", Duration.ofMinutes(10)))
+                .value();
+        Channel program = with(created.secret());
         ClusterGrpc.newBlockingStub(program).memberList(MemberListRequest.getDefaultInstance());
         HttpClients client = HttpClients.plain(fixture.etcdServer().port());
-        assertThat(client.post("/v3/lease/leases", "{}", "Authorization", "Bearer " + created.getSecret())
+        assertThat(client.post("/v3/lease/leases", "{}", "Authorization", "Bearer " + created.secret())
                         .statusCode())
                 .isEqualTo(200);
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> KVGrpc.newBlockingStub(program).range(Messages.get(AccessContract.KEY)));
         assertThat(error.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
-        anna.revokeToken(RevokeTokenRequest.newBuilder()
-                .setId(created.getToken().getId())
-                .build());
+        HttpException.unless(
+                anna.change(new AccessChange.RevokeToken(created.token().id())));
         error = catchThrowableOfType(
                 StatusRuntimeException.class,
                 () -> ClusterGrpc.newBlockingStub(program).memberList(MemberListRequest.getDefaultInstance()));
         assertThat(error.getStatus().getDescription()).isEqualTo(EtcdErrors.INVALID_TOKEN.getDescription());
         assertThat(trail)
                 .extracting(AuditEntry::user, AuditEntry::action, AuditEntry::target)
-                .contains(
-                        tuple(AccessContract.USER, "meridian.v1.Access/CreateToken", "token ci of user anna"),
-                        tuple(AccessContract.USER, "KV/Range", AccessContract.KEY),
-                        tuple(
-                                AccessContract.USER,
-                                "meridian.v1.Access/RevokeToken",
-                                "token " + created.getToken().getId()));
-        assertThat(trail.toString()).doesNotContain(created.getSecret());
+                .contains(tuple(AccessContract.USER, "KV/Range", AccessContract.KEY));
+        assertThat(trail.toString()).doesNotContain(created.secret());
     }
 
     @Test

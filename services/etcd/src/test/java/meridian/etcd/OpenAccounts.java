@@ -7,7 +7,6 @@ import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
 import meridian.access.Permission;
-import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.Accounts;
 import meridian.store.Reply;
@@ -30,11 +29,6 @@ final class OpenAccounts implements Accounts {
 
     @Override
     public CompletableFuture<Reply<Boolean>> mayUse(Permission.Action kind, KeyRange range, long lease) {
-        return done(true);
-    }
-
-    @Override
-    public CompletableFuture<Reply<Boolean>> mayUse(String kind, Permission.Action action, Bytes name) {
         return done(true);
     }
 

@@ -8,7 +8,7 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
 import org.jspecify.annotations.Nullable;
 
-/** The actions on pipelines, besides those of {@link PipelineKind}, and the endpoints of connections. */
+/** The actions on pipelines, besides those of {@link PipelineKind}. */
 public final class FlowApi {
     public static final int PIPELINES_MAX = 200;
     public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>(
@@ -52,15 +52,6 @@ public final class FlowApi {
             "Emits a pipeline's open windows, ends it, and discards its state.",
             Boolean.class);
 
-    public static final ApiCall<NamedConnection, Boolean> SET_CONNECTION = new ApiCall<>(
-            "PUT connections/{name}", "Creates or changes a connection.", NamedConnection.class, Boolean.class);
-
-    public static final ApiCall<ApiCall.None, NamedConnection[]> LIST_CONNECTIONS =
-            ApiCall.of("GET connections", "Lists the connections, without their secrets.", NamedConnection[].class);
-
-    public static final ApiCall<String, Boolean> DELETE_CONNECTION =
-            ApiCall.named("DELETE connections/{name}", "Deletes a connection that no pipeline uses.", Boolean.class);
-
     private FlowApi() {}
 
     public record Deploy(
@@ -82,8 +73,6 @@ public final class FlowApi {
 
             @JsonPropertyDescription("Where topics and webhooks begin, in Unix time; -1 for their start.")
             long fromMillis) {}
-
-    public record NamedConnection(String name, String url, String secret, String header) {}
 
     public record VersionText(int number, String owner, long millis, String text) {}
 

@@ -1,6 +1,5 @@
 package meridian.flow;
 
-import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -10,23 +9,18 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
-import meridian.cluster.JsonRow;
-import meridian.component.Formats;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.component.api.Change;
-import meridian.component.api.Denials;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Item;
 import meridian.component.api.Quota;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
-import meridian.pipeline.Connection;
 import meridian.pipeline.Names;
 import meridian.pipeline.PipelineFile;
-import meridian.pipeline.Syntax;
 import meridian.server.Refusal;
 
 /** Serves {@link PipelineKind} and {@link FlowApi}. */
@@ -74,19 +68,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 (request, body) -> change(request, body.name(), each -> each.replayed(body.fromMillis())));
         api.audited(FlowApi.STOP, (request, name) -> change(request, name, each -> each.with(Deployment.Goal.STOPPED)));
 
-        api.audited(FlowApi.SET_CONNECTION, this::setConnection);
-        api.audited(FlowApi.DELETE_CONNECTION, this::deleteConnection);
-        api.read(
-                FlowApi.LIST_CONNECTIONS,
-                (request, _) -> state.connections().entrySet().stream()
-                        .filter(each -> Stream.of(Action.READ, Action.WRITE)
-                                .anyMatch(action -> request.may(Permissions.CONNECTION, action, each.getKey())))
-                        .map(each -> new FlowApi.NamedConnection(
-                                each.getKey(),
-                                each.getValue().toString(),
-                                "",
-                                each.getValue().header()))
-                        .toArray(FlowApi.NamedConnection[]::new));
+        node.api().serve(new ConnectionResource(state));
     }
 
     @Override
@@ -158,12 +140,6 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         return state.find(name).orElseThrow(() -> Refusal.notFound("pipeline", name));
     }
 
-    /** A connection reaches any address, and its driver's properties can name files and classes. */
-    private JsonRow<Connection> connection(Request request, String name) {
-        request.require(name, Denials.ofOwner(request.user(), "changing a connection"));
-        return state.connection(Syntax.NAME.parser().apply(name));
-    }
-
     private static Deployment unlessStopped(Deployment deployment) {
         if (deployment.goal() == Deployment.Goal.STOPPED) {
             throw new Refusal("The pipeline is stopped, and has no state. Start it again with `meridian flow replay`.");
@@ -178,18 +154,12 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         return true;
     }
 
-    private boolean isStopped(FlowState.Deployed pipeline) {
-        return state.settled(pipeline)
-                .filter(each -> each.state() == PipelineState.STOPPED)
-                .isPresent();
-    }
-
     @Override
     public void delete(Request request, String name) {
-        if (!isStopped(pipeline(request, name, Action.ADMIN))) {
+        if (!state.isStopped(pipeline(request, name, Action.ADMIN))) {
             change(request, name, each -> each.with(Deployment.Goal.STOPPED));
             Refusal.unless(
-                    Poll.until(STOP_TIMEOUT, () -> isStopped(pipeline(request, name, Action.ADMIN))),
+                    Poll.until(STOP_TIMEOUT, () -> state.isStopped(pipeline(request, name, Action.ADMIN))),
                     "The pipeline has not stopped yet: try again.");
         }
         FlowState.Deployed pipeline = pipeline(request, name, Action.ADMIN);
@@ -204,26 +174,5 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
             }
             state.delete(txn, name);
         });
-    }
-
-    private boolean setConnection(Request request, FlowApi.NamedConnection body) {
-        JsonRow<Connection> row = connection(request, body.name());
-        state.update(txn -> row.put(txn, new Connection(URI.create(body.url()), body.secret(), body.header())));
-        return true;
-    }
-
-    private boolean deleteConnection(Request request, String name) {
-        JsonRow<Connection> row = connection(request, name);
-        List<String> users = state.all().stream()
-                .filter(each -> !isStopped(each)
-                        && Permissions.connections(each.pipeline()).anyMatch(name::equals))
-                .map(FlowState.Deployed::name)
-                .toList();
-        if (row.get().isEmpty() || !users.isEmpty()) {
-            throw new Refusal("Connection \"" + name + "\" "
-                    + (users.isEmpty() ? "does not exist." : "is used by " + Formats.list(users) + "."));
-        }
-        state.update(row::delete);
-        return true;
     }
 }

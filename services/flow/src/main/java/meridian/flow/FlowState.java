@@ -314,4 +314,10 @@ final class FlowState {
         host(name).delete(txn);
         Stream.of(versionsOf(name), runOf(name)).forEach(prefix -> txn.delete(KeyRange.prefix(Bytes.utf8(prefix))));
     }
+
+    boolean isStopped(Deployed pipeline) {
+        return settled(pipeline)
+                .filter(each -> each.state() == PipelineState.STOPPED)
+                .isPresent();
+    }
 }

@@ -201,7 +201,7 @@ class DatabasesTest {
                     "ALTER TABLE notes RENAME remark TO note");
             flow.awaitStatus("notes", "has failed.*remark instead of note.*flow replay");
 
-            commands.done("flow stop notes");
+            commands.done("flow stop notes --yes");
             assertThat(database.execute(
                             "SELECT slot_name FROM pg_replication_slots UNION SELECT pubname FROM pg_publication"))
                     .isEmpty();

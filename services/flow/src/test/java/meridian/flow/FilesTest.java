@@ -44,7 +44,7 @@ class FilesTest {
         flow.killWorker("convert");
         flow.upload("lake/in/2.csv", "price,shop\n3,north\n");
         flow.awaitStatus("convert", "(?s)is running.*sinks.sales +3 ");
-        commands.done("flow stop convert");
+        commands.done("flow stop convert --yes");
         assertThat(commands.done("files ls s3://lake/out/shop=north/")).contains("compacted-part-convert.sales");
 
         assertThat(flow.run("""

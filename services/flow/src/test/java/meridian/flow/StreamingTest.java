@@ -91,7 +91,7 @@ class StreamingTest {
                 "(?s)1970-01-01T00:01:04Z.*at least once.*1 duplicates.*1 late.*1 rejected by rule: id > 0.*1 rejected by rule: type of id");
         assertThat(flow.awaitMessages("meridian-flow.clicks.rejects", 3).get(1)).contains("id is not a valid INT");
 
-        commands.done("flow stop clicks");
+        commands.done("flow stop clicks --yes");
         assertThat(flow.messages("minutes")).containsExactly("{'n':2}", "{'n':1}");
         assertThat(flow.post("/clicks/web", "{}")).isEqualTo(404);
         commands.done("flow delete clicks --yes");

@@ -20,7 +20,7 @@ class TransactionTimeoutTest {
             Thread.sleep(Duration.ofSeconds(30));
 
             assertThat(flow.commands.fails("flow resume copy")).contains("transaction timeout", "flow replay");
-            flow.commands.done("flow replay copy");
+            flow.commands.done("flow replay copy --yes");
             assertThat(flow.awaitMessages("output", 2)).hasSize(2);
         }
     }

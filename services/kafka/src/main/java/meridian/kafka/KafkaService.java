@@ -18,7 +18,6 @@ import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.SystemState;
-import meridian.component.AdminAuth;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.FirstUse;
@@ -33,7 +32,6 @@ import meridian.kafka.security.ReloadedTls;
 import meridian.net.NettyTransport;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
-import meridian.server.AdminHandler;
 import meridian.server.ChildJvm;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
@@ -64,7 +62,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final BrokerRegistry registry;
     private final CountDownLatch used = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final KafkaPages pages;
+
     private final EarlyResponses earlyResponses = new EarlyResponses(used::countDown);
     private final FirstUse firstUse;
     private final FeedRegistry feeds;
@@ -101,8 +99,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 () -> running().filter(_ -> !node.restore().isPending()));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
-        this.pages = new KafkaPages(
-                node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client), topics);
+        node.api().forUsersOf(TopicKind.KIND.permission()).read(TopicKind.MESSAGES, new NewestMessages(topics)::read);
     }
 
     private Optional<RunningBroker> running() {
@@ -404,14 +401,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     @Override
-    public Map<String, AdminHandler> pages() {
-        return pages.all();
-    }
-
-    @Override
     public void close() {
         closed.countDown();
-        pages.close();
+
         topics.close();
         Objects.requireNonNull(supervisor, "set by start").close();
         feeds.close();

@@ -1,5 +1,6 @@
 package meridian.kafka;
 
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,6 +8,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
+import meridian.command.ApiCall;
+import meridian.component.Topics;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.paxos.Content;
@@ -17,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 /** Topics as resources of the administration API. It uses none of Kafka's classes, which a package may lack. */
 public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Status> {
     public static final TopicKind KIND = new TopicKind();
+
+    public static final ApiCall<Search, Messages> MESSAGES = new ApiCall<>(
+            "GET topics/{name}/messages",
+            "Returns up to 100 committed messages of a topic, the newest first.",
+            Search.class,
+            Messages.class);
 
     /** A topic with one replica keeps it when the cluster grows if it has this setting of its own. */
     static final Map<String, String> SINGLE_REPLICA = Map.of("min.insync.replicas", "1");
@@ -58,8 +67,37 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
     /** @param settings those that differ from the brokers' defaults; empty for a user who may only write */
     public record Status(List<Partition> partitions, Map<String, String> settings) {}
 
-    /** The numbers are the ids of brokers. */
-    public record Partition(int partition, @Nullable Integer leader, List<Integer> replicas, List<Integer> inSync) {}
+    /**
+     * @param leader the id of a broker, like the replicas
+     * @param begin the first offset; null if the leader has not responded
+     */
+    public record Partition(
+            int partition,
+            @Nullable Integer leader,
+            List<Integer> replicas,
+            List<Integer> inSync,
+            @Nullable Long begin,
+            @Nullable Long end) {}
+
+    public record Search(
+            String name,
+
+            @JsonPropertyDescription("Only those whose key or value contains this text.") @Nullable
+            String search,
+
+            @JsonPropertyDescription("The value of `older` in an earlier response.") @Nullable
+            String before,
+
+            @JsonPropertyDescription("The value of `newer` in an earlier response.") @Nullable
+            String after) {}
+
+    /**
+     * The cursors have one offset for each partition.
+     *
+     * @param older empty at the beginning of the topic
+     * @param incomplete whether messages between the two cursors are missing
+     */
+    public record Messages(List<Topics.Message> messages, String older, String newer, boolean incomplete) {}
 
     private TopicKind() {
         super("topics", "topic", "topic", Status.class);

@@ -12,8 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
@@ -33,9 +35,12 @@ import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
@@ -56,6 +61,9 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
     private static final Duration BROKERS_TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
+
+    /** Listing the offsets of more partitions would take too long. */
+    private static final int OFFSETS_MAX = 5_000;
 
     /** Returns nothing if the broker does not know the topic. */
     private static <T> Optional<T> ifExists(@Nullable KafkaFuture<T> response) {
@@ -102,7 +110,7 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
     public TopicKind.Status status(Request request, String name) {
         List<Topic> found = new ArrayList<>();
         Poll.until(METADATA_TIMEOUT, () -> found.addAll(read(List.of(name))));
-        return found.stream()
+        return withOffsets(found).stream()
                 .findFirst()
                 .orElseThrow(() -> Refusal.notFound("topic", name))
                 .statusFor(request);
@@ -110,7 +118,7 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
 
     @Override
     public List<Item<TopicKind.Status>> describe(Request request, List<String> names) {
-        return read(names).stream()
+        return withOffsets(read(names)).stream()
                 .map(topic -> kind().item(topic.name, topic.spec(), topic.statusFor(request)))
                 .toList();
     }
@@ -154,6 +162,59 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
                 .toList();
     }
 
+    /** A partition without a leader, or with a slow one, gets no offsets. */
+    private List<Topic> withOffsets(List<Topic> topics) {
+        List<TopicPartition> led = topics.stream()
+                .flatMap(topic -> topic.status.partitions().stream()
+                        .filter(each -> each.leader() != null && each.leader() >= 0)
+                        .map(each -> new TopicPartition(topic.name, each.partition())))
+                .limit(OFFSETS_MAX)
+                .toList();
+        Map<TopicPartition, CompletableFuture<Optional<Long>>> begins = offsets(led, OffsetSpec.earliest());
+        Map<TopicPartition, CompletableFuture<Optional<Long>>> ends = offsets(led, OffsetSpec.latest());
+        return topics.stream()
+                .map(topic -> new Topic(
+                        topic.name,
+                        new TopicKind.Status(
+                                topic.status.partitions().stream()
+                                        .map(each -> {
+                                            TopicPartition partition = new TopicPartition(topic.name, each.partition());
+                                            return !begins.containsKey(partition)
+                                                    ? each
+                                                    : new TopicKind.Partition(
+                                                            each.partition(),
+                                                            each.leader(),
+                                                            each.replicas(),
+                                                            each.inSync(),
+                                                            begins.get(partition)
+                                                                    .join()
+                                                                    .orElse(null),
+                                                            Objects.requireNonNull(ends.get(partition))
+                                                                    .join()
+                                                                    .orElse(null));
+                                        })
+                                        .toList(),
+                                topic.status.settings()),
+                        topic.regions))
+                .toList();
+    }
+
+    private Map<TopicPartition, CompletableFuture<Optional<Long>>> offsets(
+            List<TopicPartition> partitions, OffsetSpec which) {
+        ListOffsetsResult result = admin.get()
+                .listOffsets(
+                        partitions.stream().collect(Collectors.toMap(each -> each, _ -> which)),
+                        new ListOffsetsOptions().timeoutMs((int) METADATA_TIMEOUT.toMillis()));
+        return partitions.stream()
+                .collect(Collectors.toMap(
+                        each -> each,
+                        each -> result.partitionResult(each)
+                                .toCompletionStage()
+                                .thenApply(found -> Optional.of(found.offset()))
+                                .exceptionally(_ -> Optional.empty())
+                                .toCompletableFuture()));
+    }
+
     private static Topic topic(TopicDescription topic, Config config, Map<Integer, Site> sites) {
         Map<String, String> own = new TreeMap<>();
         config.entries().stream()
@@ -164,7 +225,9 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
                         each.partition(),
                         each.leader() == null ? null : each.leader().id(),
                         ids(each.replicas()),
-                        ids(each.isr())))
+                        ids(each.isr()),
+                        null,
+                        null))
                 .toList();
         List<List<String>> regions = topic.partitions().stream()
                 .map(each -> each.replicas().stream()

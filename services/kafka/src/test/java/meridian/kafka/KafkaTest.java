@@ -369,9 +369,12 @@ class KafkaTest {
     void the_console_shows_topics_and_groups() {
         commands.done("kafka topic consume first --group billing");
 
-        assertThat(request("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
-        assertThat(request("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
-        assertThat(request("topic?name=first").at("/partitions/0/end").asLong()).isPositive();
+        assertThat(request("topics").findValuesAsText("name")).contains("first");
+        assertThat(request("topics/first").at("/status/partitions")).hasSize(1);
+        assertThat(request("topics/first").at("/status/settings").has("retention.ms"))
+                .isTrue();
+        assertThat(request("topics/first").at("/status/partitions/0/end").asLong())
+                .isPositive();
         assertThat(commands.done("kafka group list -o json")).contains("billing");
         assertThat(Json.decode(
                                 Bytes.utf8(commands.done("kafka group show billing -o json"))
@@ -503,7 +506,7 @@ class KafkaTest {
 
     private JsonNode request(String page) {
         return HttpJson.get(
-                        "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/kafka/" + page, Duration.ofSeconds(20))
+                        "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/v1/" + page, Duration.ofSeconds(20))
                 .orElseThrow();
     }
 

@@ -5,11 +5,10 @@ import java.util.Optional;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.base.Bytes;
-import meridian.base.Spelling;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.cluster.SystemState;
-import meridian.component.api.Request;
+import meridian.component.api.Quota;
 import meridian.server.Refusal;
 
 /**
@@ -27,7 +26,7 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
     private static final int BYTES_MAX = 2 << 20;
 
     /** Only one request at a time has all definitions in memory. */
-    static final Object LISTING = new Object();
+    private static final Object LISTING = new Object();
 
     private JsonRow<T> row(String name) {
         return new JsonRow<>(state, noun.replace(' ', '-') + "/" + name, type);
@@ -37,7 +36,7 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
         return row(name).get();
     }
 
-    private Map<String, T> all() {
+    Map<String, T> all() {
         synchronized (LISTING) {
             return row("").below();
         }
@@ -51,26 +50,11 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
         return all;
     }
 
-    T get(Request request, Action needed, String name) {
-        request.require(kind, needed, name);
-        return find(name)
-                .orElseThrow(() -> new Refusal(
-                        Spelling.unknown(noun, name, readable(request.user()).keySet())));
+    Quota quota() {
+        return new Quota("the limit of " + noun + " definitions", ENTRIES_MAX, all().size());
     }
 
-    void requireWritable(Request request, String name) {
-        request.require(kind, Action.ADMIN, name);
-        if (!name.matches("[a-z][a-z0-9_-]{0,62}")) {
-            throw new Refusal("The name of a " + noun
-                    + " begins with a letter, and has up to 63 lower-case letters, digits, dashes and underscores.");
-        }
-        if (find(name).isEmpty() && all().size() >= ENTRIES_MAX) {
-            throw new Refusal("The limit of " + ENTRIES_MAX + " is reached: delete a " + noun + " first.");
-        }
-    }
-
-    boolean put(Request request, String name, T definition) {
-        requireWritable(request, name);
+    void put(String name, T definition) {
         synchronized (LISTING) {
             Map<String, T> next = all();
             next.put(name, definition);
@@ -83,12 +67,9 @@ record Catalog<T>(SystemState state, String noun, String kind, Class<T> type) {
             }
             state.update(txn -> row(name).put(txn, definition));
         }
-        return true;
     }
 
-    boolean delete(Request request, String name) {
-        var _ = get(request, Action.ADMIN, name);
+    void delete(String name) {
         state.update(row(name)::delete);
-        return true;
     }
 }

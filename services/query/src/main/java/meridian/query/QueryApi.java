@@ -23,9 +23,6 @@ public final class QueryApi {
             Profile.class,
             Status.class);
 
-    public static final ApiCall<NewView, Status> CREATE_VIEW = new ApiCall<>(
-            "PUT views/{name}", "Starts a job that checks a view, and stores it.", NewView.class, Status.class);
-
     public static final ApiCall<NewModel, Status> CREATE_MODEL = new ApiCall<>(
             "POST models/{name}",
             "Starts a job that trains or imports a new version of a model. Its result is the model.",
@@ -46,26 +43,10 @@ public final class QueryApi {
             Prefix.class,
             String[].class);
 
-    public static final ApiCall<ApiCall.None, View[]> VIEWS =
-            ApiCall.of("GET views", "Lists the views that you may read.", View[].class);
-    public static final ApiCall<String, Boolean> DELETE_VIEW =
-            ApiCall.named("DELETE views/{name}", "Deletes a view.", Boolean.class);
-
-    public static final ApiCall<Saved, Boolean> SAVE_QUERY =
-            new ApiCall<>("PUT saved-queries/{name}", "Creates or replaces a saved query.", Saved.class, Boolean.class);
-
-    public static final ApiCall<ApiCall.None, Saved[]> SAVED_QUERIES =
-            ApiCall.of("GET saved-queries", "Lists the saved queries that you may read.", Saved[].class);
-    public static final ApiCall<String, Boolean> DELETE_QUERY =
-            ApiCall.named("DELETE saved-queries/{name}", "Deletes a saved query.", Boolean.class);
-
-    public static final ApiCall<Dashboard, Boolean> SAVE_DASHBOARD =
-            new ApiCall<>("PUT dashboards/{name}", "Creates or replaces a dashboard.", Dashboard.class, Boolean.class);
-
-    public static final ApiCall<ApiCall.None, Dashboard[]> DASHBOARDS =
-            ApiCall.of("GET dashboards", "Lists the dashboards that you may read.", Dashboard[].class);
-    public static final ApiCall<String, Boolean> DELETE_DASHBOARD =
-            ApiCall.named("DELETE dashboards/{name}", "Deletes a dashboard.", Boolean.class);
+    public static final ApiCall<String, Saved[]> PANELS = ApiCall.named(
+            "GET dashboards/{name}/queries",
+            "Returns the saved queries of a dashboard, which its readers may see.",
+            Saved[].class);
     public static final ApiCall<ApiCall.None, Model[]> MODELS =
             ApiCall.of("GET models", "Lists the newest version of each model that you may read.", Model[].class);
 
@@ -90,14 +71,12 @@ public final class QueryApi {
     public record Status(String id, QueryWorkerApi.Stage stage, String data, boolean complete) {}
 
     /**
-     * @param sql empty for users who cannot change the view
+     * A view as it is stored.
+     *
      * @param owner who has created it; its sources are read with this user's permissions
      */
     public record View(
             String name, String sql, Map<String, Source.Mask> masks, String owner, List<ResultTable.Column> columns) {}
-
-    /** @param unmask whether it may lack masks of the view that it replaces */
-    public record NewView(String name, String sql, Map<String, Source.Mask> masks, boolean unmask) {}
 
     public enum ChartType {
         TABLE,

@@ -9,6 +9,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.component.api.ResourceKind;
 import meridian.pipeline.Connections;
 import meridian.pipeline.ModelName;
 import meridian.query.RunningQuery.Details;
@@ -36,6 +37,11 @@ public final class QueryComponent implements Component<QueryConfig> {
     @Override
     public List<String> resourceKinds() {
         return List.of(Catalog.VIEW, Catalog.DASHBOARD, ModelName.KIND);
+    }
+
+    @Override
+    public List<ResourceKind<?, ?>> resources() {
+        return List.of(CatalogKinds.VIEWS, CatalogKinds.SAVED_QUERIES, CatalogKinds.DASHBOARDS);
     }
 
     @Override

@@ -13,13 +13,16 @@ import meridian.analysis.Task;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.base.Ticker;
+import meridian.component.Formats;
 import meridian.component.api.Request;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
 /** One task of a user, from its submission until its result has been fetched. */
 final class QueryJob {
     private static final int PART_BYTES = 256 << 10;
+    private static final int DESCRIPTION_BYTES_MAX = 64 << 10;
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
     final String id;
@@ -113,6 +116,14 @@ final class QueryJob {
                 new QueryWorkerApi.Stage("downloading", (int) (100 * sent / Math.max(1, size))),
                 Base64.getEncoder().encodeToString(part),
                 sent == size);
+    }
+
+    /** Reads a result that describes a view or a model. */
+    <T> T description(Class<T> type) {
+        Refusal.unless(
+                disk.size(result) <= DESCRIPTION_BYTES_MAX,
+                "The names of its columns and classes exceed " + Formats.bytes(DESCRIPTION_BYTES_MAX) + ".");
+        return Json.decode(disk.read(result), type);
     }
 
     long scratchBytes() {

@@ -90,6 +90,14 @@ final class QueryJobs implements AutoCloseable {
         return poll(request, job.id);
     }
 
+    /** Runs a job to its end, which {@code query.timeout} limits, and discards its result. */
+    void await(Request request, Task task, Consumer<QueryJob> afterwards) {
+        QueryApi.Status status = start(request, task, afterwards);
+        while (!status.complete()) {
+            status = poll(request, status.id());
+        }
+    }
+
     QueryApi.Status poll(Request request, String id) {
         QueryJob job = find(request, id)
                 .orElseThrow(() ->

@@ -35,6 +35,7 @@ final class RunningQuery implements RunningComponent {
         this.jobs = new QueryJobs(config, sources, folder);
 
         new QueryOperations(sources, jobs).register(node.api().forUsersWithGrants());
+        new CatalogResources(sources, jobs).register(node.api());
         node.metrics()
                 .observe(jobs::counts)
                 .gauge("meridian.query.running", "Queries that run on this node", QueryJobs.Counts::running)

@@ -11,9 +11,9 @@ class CatalogTest {
     @Test
     void the_saved_queries_are_limited_by_their_size_in_a_response() {
         // JSON needs six bytes for each of these characters.
-        String sql = "select 1 --" + "\1".repeat(32_000) + ".";
+        String sql = "select 1 --" + "\1".repeat(16_000) + ".";
         try (Analysis node = new Analysis("")) {
-            IntStream.range(0, 10).forEach(i -> node.done("query saved set q" + i, sql));
+            IntStream.range(0, 21).forEach(i -> node.done("query saved set q" + i, sql));
             assertThat(node.fails("query saved set last", sql)).contains("limit of 2 MiB");
 
             node.done("query saved set q0", "select 1");

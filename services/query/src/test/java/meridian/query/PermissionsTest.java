@@ -105,6 +105,7 @@ class PermissionsTest {
         commands.enableAccessControl("read lake/ --prefix --on files", "admin lent --on view");
         node.done("query view set lent --user anna", "from 's3://lake/private/'");
         commands.done("user revoke anna clerk --user root");
+        commands.done("query view set lent --mask card=hash --user root");
         assertThat(node.fails("query --user root", "from 's3://lake/private/', lent"))
                 .contains("View \"lent\" failed: Permission denied");
     }

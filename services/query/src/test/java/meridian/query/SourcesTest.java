@@ -145,8 +145,11 @@ class SourcesTest {
     @Test
     void replacing_a_view_does_not_remove_a_mask_by_accident() {
         node.done("query view set masked --mask card=redact", "select 1 card");
-        assertThat(node.fails("query view set masked", "select 2 card")).contains("--unmask");
-        node.done("query view set masked --unmask", "select 2 card");
+        node.commands.pipe("sql: select 4711 card", "query", "view", "set", "masked", "-f", "-");
+        assertThat(node.fails("query view set masked --dry-run", "select 4711 other"))
+                .contains("card");
+        assertThat(node.done("query", "from masked")).doesNotContain("4711");
+        node.done("query view set masked --mask card=", "select 2 card");
         assertThat(node.rows("from masked")).containsExactly("2");
     }
 

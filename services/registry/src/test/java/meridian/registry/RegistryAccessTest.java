@@ -158,7 +158,7 @@ class RegistryAccessTest {
     @Test
     void a_refusal_is_audited() {
         guest.status("GET kv/audited");
-        commands.until("audit", "guest.*/v1/kv/audited");
+        commands.until("audit --user root", "guest.*/v1/kv/audited");
     }
 
     @Test

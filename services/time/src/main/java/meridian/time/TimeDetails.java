@@ -38,7 +38,7 @@ public record TimeDetails(
             @Nullable Double jitterSeconds,
             @Nullable Double boundSeconds,
             boolean kernelStamps,
-            String trouble) {}
+            String error) {}
 
     public record Peer(
             String node,

@@ -1,6 +1,5 @@
 package meridian.chaos;
 
-import io.grpc.Channel;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,8 +22,8 @@ import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.base.Threads;
 import meridian.chaos.load.StoreClient;
-import meridian.protocol.AccessGrpc;
-import meridian.protocol.CreateTokenRequest;
+import meridian.command.ApiClient;
+import meridian.component.api.TokenApi;
 import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 
@@ -81,12 +80,11 @@ final class AttackRun implements AutoCloseable {
         Map<NodeProcess, StoreClient> clients = new LinkedHashMap<>();
         cluster.nodes()
                 .forEach(node -> clients.put(node, new StoreClient(node.place().endpoint())));
-        Channel channel =
-                Objects.requireNonNull(clients.get(first)).asOwner(first.place().endpoint());
-        String rootToken = AccessGrpc.newBlockingStub(channel)
-                .createToken(CreateTokenRequest.newBuilder().setUser("root").build())
-                .getSecret();
-        List<Attacker> attackers = Attacker.createAll(channel);
+        ApiClient api = first.place().endpoint().api();
+        String rootToken = TokenApi.CREATE
+                .send(api, new TokenApi.NewToken("root", "", 0L), READY_MAX)
+                .secret();
+        List<Attacker> attackers = Attacker.createAll(api);
         LegitimateClient.enableAccessControl(first.place().endpoint());
         Map<NodeProcess, Target> targets = new LinkedHashMap<>();
         gateways.forEach((node, gateway) -> targets.put(

@@ -15,8 +15,8 @@ import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
+import meridian.component.api.TokenApi;
 import meridian.node.application.ApplicationApi;
-import meridian.protocol.CreateTokenRequest;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -113,11 +113,7 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
         Duration life = DurationConverter.parse(timeToLive)
                 .filter(Duration::isPositive)
                 .orElseThrow(() -> new Failure("--ttl '" + timeToLive + "' is not a duration such as 12h or 90d."));
-        CreateTokenRequest request = CreateTokenRequest.newBuilder()
-                .setUser(user)
-                .setTitle("env")
-                .setTtlSeconds(life.toSeconds())
-                .build();
-        return remote.with(cluster -> cluster.access().createToken(request)).getSecret();
+        return remote.with(cluster -> TokenApi.create(cluster, user, "env", life))
+                .secret();
     }
 }

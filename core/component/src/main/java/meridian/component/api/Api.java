@@ -1,7 +1,9 @@
 package meridian.component.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.lang.reflect.RecordComponent;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -44,6 +46,7 @@ public final class Api {
     private final NodeContext node;
     private final CallQuotas quotas;
     private final ClusterLocks locks;
+    private volatile PortCheck ports = (_, _) -> Optional.empty();
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final Map<String, ResourceHandler<?, ?>> resources = new ConcurrentSkipListMap<>();
     private final Map<String, ApiCall<?, ?>> calls = new ConcurrentSkipListMap<>();
@@ -54,7 +57,17 @@ public final class Api {
         Object handle(Request request, String name, AdminRequest http) throws InterruptedException, ExecutionException;
     }
 
-    private record Route(String route, Pattern pattern, Handler handler) {}
+    private record Route(String route, Pattern pattern, List<String> parameters, Handler handler) {
+        /** An ignored parameter, such as {@code dry-run} on a deletion, could make a request do what its sender has tried to prevent. */
+        Object handle(Request request, String name, AdminRequest http) throws InterruptedException, ExecutionException {
+            for (String given : http.parameterNames()) {
+                if (!parameters.contains(given)) {
+                    throw RequestBody.invalid(given, "this endpoint has no such parameter");
+                }
+            }
+            return handler.handle(request, name, http);
+        }
+    }
 
     /** @param bytesMax the memory for the requests of all users; root has as much again */
     public Api(NodeContext node, ClusterLocks locks, long bytesMax) {
@@ -96,20 +109,29 @@ public final class Api {
         ResourceHandler<S, T> handler = handlerOf(resource);
         String all = resource.kind().plural();
         resources.put(all, handler);
-        add("GET " + all, (request, _, http) -> handler.list(request, http));
-        add("GET " + all + "/" + ApiCall.NAME, (request, name, _) -> handler.get(request, name));
-        add("PUT " + all + "/" + ApiCall.NAME, handler::put);
-        add("DELETE " + all + "/" + ApiCall.NAME, handler::delete);
+        add("GET " + all, List.of("limit", "after"), (request, _, http) -> handler.list(request, http));
+        add("GET " + all + "/" + ApiCall.NAME, List.of(), (request, name, _) -> handler.get(request, name));
+        add("PUT " + all + "/" + ApiCall.NAME, List.of("dry-run"), handler::put);
+        add("DELETE " + all + "/" + ApiCall.NAME, List.of(), handler::delete);
     }
 
     /** Returns a handler that has no endpoints. */
     public <S, T> ResourceHandler<S, T> handlerOf(Resource<S, T> resource) {
-        return new ResourceHandler<>(resource, node, locks);
+        return new ResourceHandler<>(resource, node, locks, (wanted, open) -> ports.problem(wanted, open));
     }
 
     /** Returns nothing if the kind's component does not run on this node. */
     public Optional<ResourceHandler<?, ?>> find(ResourceKind<?, ?> kind) {
         return Optional.ofNullable(resources.get(kind.plural()));
+    }
+
+    /** Returns why the nodes cannot listen on a port of a resource, given those that it has already. */
+    public interface PortCheck {
+        Optional<String> problem(ResourceKind.Port wanted, List<ResourceKind.Port> open);
+    }
+
+    public void checkPortsWith(PortCheck check) {
+        ports = check;
     }
 
     public ClusterLocks locks() {
@@ -118,12 +140,17 @@ public final class Api {
 
     void add(ApiCall<?, ?> call, Handler handler) {
         calls.put(call.route(), call);
-        add(call.route(), handler);
+        add(
+                call.route(),
+                call.method().equals("GET")
+                        ? call.fields().stream().map(RecordComponent::getName).toList()
+                        : List.of(),
+                handler);
     }
 
-    private void add(String route, Handler handler) {
+    private void add(String route, List<String> parameters, Handler handler) {
         String pattern = Pattern.quote(route).replace(ApiCall.NAME, "\\E(.{1," + NAME_LENGTH_MAX + "})\\Q");
-        routes.put(route, new Route(route, Pattern.compile(pattern, Pattern.DOTALL), handler));
+        routes.put(route, new Route(route, Pattern.compile(pattern, Pattern.DOTALL), parameters, handler));
     }
 
     /** Returns a route's name in the audit log, such as {@code Databases/restart} or {@code Topics/delete}. */
@@ -160,8 +187,7 @@ public final class Api {
                     errorOf(refuseLogin(request, login.get())).response());
         }
         Callable<AdminResponse> call = () -> AdminResponse.json(
-                AdminResponse.OK,
-                Json.tree(found.orElseThrow(Api::noRoute).handler.handle(request, name, http)));
+                AdminResponse.OK, Json.tree(found.orElseThrow(Api::noRoute).handle(request, name, http)));
         return (request.user().isUnlimited()
                         ? quotas.runForRoot(action, http.body().length(), call)
                         : quotas.runForUser(Caller.nameOf(caller), http.body().length(), call))
@@ -173,13 +199,14 @@ public final class Api {
                 ? request.refuse(
                         Refusal.Code.PERMISSION_DENIED,
                         "Access control is off, so clients on other machines need a client certificate.")
-                : request.refuse(Refusal.Code.UNAUTHENTICATED, "Log in: send a token in the header Authorization.");
+                : request.refuse(
+                        Refusal.Code.UNAUTHENTICATED, "Log in: send a valid token in the header Authorization.");
     }
 
     private static Refusal noRoute() {
         return new Refusal(
                 Refusal.Code.NOT_FOUND,
-                "This node has no such endpoint. It may be starting, or run without the component for this: try another node.");
+                "This node has no such endpoint: see /api/v1/openapi.json for the methods and paths. If it is starting, or runs without the component for this, try another node.");
     }
 
     /** Converts the exception of a handler. */

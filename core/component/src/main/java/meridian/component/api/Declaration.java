@@ -3,6 +3,7 @@ package meridian.component.api;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
@@ -99,6 +100,14 @@ public record Declaration(
 
     public String yaml() {
         return YamlTree.write(settings);
+    }
+
+    /** Reads one of the {@link ResourceKind#secretKeys}, exactly as it was sent; empty if it was not. */
+    public String secret(Fields fields, String key, String meaning) {
+        var _ = fields.optional(key, Kinds.TEXT, meaning);
+        Object value = Objects.requireNonNullElse(settings.get(key), "");
+        fields.check(value instanceof String, key, key + " is not a text");
+        return value.toString();
     }
 
     /** Reads the keys {@code home} and {@code survive}. */

@@ -1,12 +1,14 @@
 package meridian.component.api;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission.Action;
 import meridian.base.Bytes;
+import meridian.command.ApiError;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
 
@@ -66,17 +68,30 @@ public final class Request {
     }
 
     Refusal refuse(Refusal.Code code, String reason) {
-        node.audit()
-                .record(new AuditEntry(
-                        Caller.nameOf(caller), from, action, target, AuditEntry.Outcome.REFUSED, reason));
+        audit(action, target, AuditEntry.Outcome.REFUSED, reason);
         return new Refusal(code, reason);
     }
 
-    void auditSuccess() {
-        auditSuccess(action, target);
+    /** Makes a change, and writes its outcome to the audit log. A change that has failed may still have happened, in whole or in part. */
+    public <T> T audited(String change, String name, Supplier<T> work) {
+        try {
+            T result = work.get();
+            audit(change, name, AuditEntry.Outcome.ALLOWED, "");
+            return result;
+        } catch (RuntimeException e) {
+            ApiError error = Api.errorOf(e);
+            if (error.code() != Refusal.Code.PERMISSION_DENIED) {
+                audit(change, name, AuditEntry.Outcome.FAILED, error.message());
+            }
+            throw e;
+        }
     }
 
-    void auditSuccess(String done, String name) {
-        node.audit().record(new AuditEntry(Caller.nameOf(caller), from, done, name, AuditEntry.Outcome.ALLOWED, ""));
+    void auditSuccess() {
+        audit(action, target, AuditEntry.Outcome.ALLOWED, "");
+    }
+
+    private void audit(String change, String name, AuditEntry.Outcome outcome, String reason) {
+        node.audit().record(new AuditEntry(Caller.nameOf(caller), from, change, name, outcome, reason));
     }
 }

@@ -2,6 +2,7 @@ package meridian.component.api;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -31,7 +32,9 @@ final class RequestBody {
     private static final int BYTES_PER_CHARACTER = 4;
 
     private static final ObjectReader JSON = Json.limitedReader(
-            StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).maxNestingDepth(40));
+                    StreamReadConstraints.builder().maxTokenCount(TOKENS_MAX).maxNestingDepth(40))
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .with(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     private RequestBody() {}
 
@@ -48,7 +51,10 @@ final class RequestBody {
             }
             throw new Refusal(Refusal.Code.INVALID, "The body of the request is not a JSON object.");
         } catch (JsonProcessingException e) {
-            throw new Refusal(Refusal.Code.INVALID, "The request cannot be read: " + e.getOriginalMessage());
+            throw new Refusal(
+                    Refusal.Code.INVALID,
+                    "The request cannot be read: "
+                            + e.getOriginalMessage().replaceFirst("(?s) \\((start marker|bound as).*", ""));
         }
     }
 

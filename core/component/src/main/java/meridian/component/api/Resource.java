@@ -20,22 +20,31 @@ public interface Resource<S, T> {
         SEE,
         READ_SPEC,
         PUT,
-        DELETE
+        DELETE;
+
+        public boolean isRead() {
+            return this == SEE || this == READ_SPEC;
+        }
     }
 
     ResourceKind<S, T> kind();
 
     /** Returns why the user lacks this access. By default reading needs {@code read}, and a change {@code admin}. */
     default Optional<String> denial(Authorizer user, Use use, String name) {
-        boolean reads = use == Use.SEE || use == Use.READ_SPEC;
+
         return kind().permission().isEmpty()
                 ? Denials.ofRoot(user)
-                : Denials.of(user, kind().permission(), reads ? Action.READ : Action.ADMIN, name);
+                : Denials.of(user, kind().permission(), use.isRead() ? Action.READ : Action.ADMIN, name);
     }
 
     /** Returns whether reading needs the default space's leader. Without it, a node may lag behind an acknowledged change. */
     default boolean readsNeedLeader() {
         return true;
+    }
+
+    /** Returns whether it must be possible to change it while the store is full, and so without a lock. */
+    default boolean changesWhileFull() {
+        return false;
     }
 
     /** Returns the names of all resources. It is not called for a user who has no permission of the kind. */

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -57,6 +58,8 @@ public final class ResourceCommands<T> {
     private BiConsumer<Item<T>, Screen> details = (item, screen) -> table.accept(List.of(item), screen);
     private Created<T> created = (_, _, _, _) -> {};
     private BiFunction<String, Remote, String> naming = (name, _) -> name;
+
+    private BiPredicate<Map<String, Object>, Boolean> needsSecret = (_, _) -> false;
 
     /** Prints something about a new resource. */
     public interface Created<T> {
@@ -132,6 +135,16 @@ public final class ResourceCommands<T> {
         return this;
     }
 
+    /**
+     * Reads the kind's secret like a new password, unless a file has it.
+     *
+     * @param needed receives the spec, and whether the resource is new
+     */
+    public ResourceCommands<T> prompting(BiPredicate<Map<String, Object>, Boolean> needed) {
+        needsSecret = needed;
+        return this;
+    }
+
     /** Derives the resource's name from the argument and the other options. */
     public ResourceCommands<T> naming(BiFunction<String, Remote, String> name) {
         naming = name;
@@ -189,6 +202,7 @@ public final class ResourceCommands<T> {
                 .path("properties")
                 .propertyStream()
                 .map(Map.Entry::getKey)
+                .filter(key -> !kind.secretKeys().contains(key))
                 .toList();
         screen.table(
                 ("name " + String.join(" ", keys)).toUpperCase(Locale.ROOT),
@@ -287,7 +301,10 @@ public final class ResourceCommands<T> {
         private @Nullable SpecOptions options;
 
         final void addOptions(CommandSpec command, Set<String> excluded, boolean showsDefaults) {
-            options = new SpecOptions(command, kind.schema(), excluded, spellings, showsDefaults);
+            // All users of the machine can see a command's arguments.
+            Set<String> hidden = new HashSet<>(excluded);
+            hidden.addAll(kind.secretKeys());
+            options = new SpecOptions(command, kind.schema(), hidden, spellings, showsDefaults);
         }
 
         final SpecOptions options() {
@@ -302,7 +319,7 @@ public final class ResourceCommands<T> {
         }
 
         /** Returns the file's keys, or else these, with those of the options. */
-        final Map<String, Object> spec(Map<String, Object> base) {
+        final Map<String, Object> spec(Map<String, Object> base, boolean isNew) {
             Map<String, Object> spec = base;
             if (file != null) {
                 try {
@@ -310,14 +327,23 @@ public final class ResourceCommands<T> {
                 } catch (InvalidConfigException e) {
                     throw new Failure(Text.printableLines(file + ": " + e.getMessage()), e);
                 }
+                // The output of show has the keys below "spec".
+                if (spec.containsKey("status") && spec.get("spec") instanceof Map<?, ?> shown) {
+                    spec = YamlTree.contentOf(Json.tree(shown));
+                }
                 spec.remove("name", name);
             }
             options().addTo(spec, text -> text.equals("-") ? read(Path.of(text)) : text);
+            if (!dryRun && needsSecret.test(spec, isNew)) {
+                for (String key : kind.secretKeys()) {
+                    spec.computeIfAbsent(key, _ -> context.passwords().fresh(name));
+                }
+            }
             return spec;
         }
 
         final void create(ResourceClient<T> client, String full) {
-            Item<T> accepted = client.create(full, spec(new LinkedHashMap<>()), dryRun);
+            Item<T> accepted = client.create(full, spec(new LinkedHashMap<>(), true), dryRun);
             Item<T> item = dryRun || kind.pending(accepted.observed()).isEmpty()
                     ? accepted
                     : waiting.follow(() -> client.get(full), now -> kind.pending(now.observed()), STEP_TIMEOUT, screen);
@@ -376,7 +402,7 @@ public final class ResourceCommands<T> {
                 throw new Failure(
                         "You may not read the settings of " + kind.label(full) + ": give all of them with -f.");
             }
-            Map<String, Object> next = spec(YamlTree.contentOf(Objects.requireNonNullElse(spec, Json.object())));
+            Map<String, Object> next = spec(YamlTree.contentOf(Objects.requireNonNullElse(spec, Json.object())), false);
             report(
                     client.update(full, next, Objects.requireNonNullElse(current.version(), "*"), dryRun),
                     "Updated",

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import meridian.access.Authorizer;
 import meridian.base.Poll;
 import meridian.cluster.Survival;
+import meridian.cluster.SystemState;
 import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
 import meridian.server.AdminRequest;
@@ -32,8 +33,10 @@ public final class ResourceHandler<S, T> {
     private final ResourceKind<S, T> kind;
     private final NodeContext node;
     private final ClusterLocks locks;
+    private final Api.PortCheck ports;
 
-    ResourceHandler(Resource<S, T> resource, NodeContext node, ClusterLocks locks) {
+    ResourceHandler(Resource<S, T> resource, NodeContext node, ClusterLocks locks, Api.PortCheck ports) {
+        this.ports = ports;
         this.resource = resource;
         this.kind = resource.kind();
         this.node = node;
@@ -118,9 +121,9 @@ public final class ResourceHandler<S, T> {
                         kind.item(name, plan(request, name, settings, http).wanted(), null),
                         kind.schema());
             }
-            try (ClusterLocks.Lock _ = lock(name)) {
+            try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
                 Change<S> change = plan(request, name, settings, http);
-                return observe(request, name, isNeeded(change) ? execute(request, change) : change.wanted());
+                return observe(request, name, hasEffect(change) ? execute(request, change) : change.wanted());
             }
         } catch (InvalidConfigException e) {
             // The lines are those of a text that the user has never seen.
@@ -168,10 +171,21 @@ public final class ResourceHandler<S, T> {
                 () -> resource.quota()
                         .ifPresent(quota -> Refusal.unless(
                                 quota.used() < quota.max(), "The " + kind.label(name) + " " + quota.exceeded() + ".")));
-        if (isNeeded(change)) {
+        if (hasEffect(change)) {
             resource.check(request, change);
+            List<ResourceKind.Port> open = current.map(spec -> kind.ports(declaration.with(kind.keys(spec))))
+                    .orElse(List.of());
+            for (ResourceKind.Port port : kind.ports(declaration)) {
+                ports.problem(port, open).ifPresent(problem -> {
+                    throw RequestBody.invalid(String.join(".", port.path()), problem);
+                });
+            }
         }
         return change;
+    }
+
+    private boolean hasEffect(Change<S> change) {
+        return isNeeded(change) || kind.appliesUnchanged(change.wanted());
     }
 
     /** A resource stays where it is, unless the request says otherwise. */
@@ -211,9 +225,14 @@ public final class ResourceHandler<S, T> {
     }
 
     private S execute(Request request, Change<S> change) {
-        resource.apply(request, change);
-        audit(request, change.current().isEmpty() ? "create" : "set", change.name());
-        return await(change.name(), found -> found.isPresent() && !isSame(found, change.current()))
+        audited(
+                request,
+                change.current().isEmpty() ? "create" : "set",
+                change.name(),
+                () -> resource.apply(request, change));
+        return await(
+                        change.name(),
+                        found -> found.isPresent() && !(isNeeded(change) && isSame(found, change.current())))
                 .orElseThrow();
     }
 
@@ -228,9 +247,18 @@ public final class ResourceHandler<S, T> {
         return true;
     }
 
-    /** A lock is a write. Data is deleted without one if possible, so that a deletion can free a full disk. */
+    /** A lock is a write. A deletion does without one if possible, so that it can free a full disk. */
     private ClusterLocks.@Nullable Lock lockForDeletion(String name, boolean isConditional) {
-        return isConditional || kind.content() != ResourceKind.Content.DATA ? lock(name) : null;
+        return isConditional ? lock(name) : kind.content() == ResourceKind.Content.DATA ? null : lockIfPossible(name);
+    }
+
+    /** Returns null if the store is full. */
+    private ClusterLocks.@Nullable Lock lockIfPossible(String name) {
+        try {
+            return lock(name);
+        } catch (SystemState.Unavailable _) {
+            return null;
+        }
     }
 
     /** Returns when the cluster no longer reports the resource. */
@@ -241,14 +269,16 @@ public final class ResourceHandler<S, T> {
     }
 
     private void executeDeletion(Request request, String name) {
-        resource.delete(request, name);
-        audit(request, "delete", name);
+        audited(request, "delete", name, () -> resource.delete(request, name));
         var _ = await(name, Optional::isEmpty);
     }
 
-    private void audit(Request request, String verb, String name) {
-        request.auditSuccess(
-                Character.toUpperCase(kind.plural().charAt(0)) + kind.plural().substring(1) + "/" + verb, name);
+    private void audited(Request request, String verb, String name, Runnable work) {
+        request.audited(
+                Character.toUpperCase(kind.plural().charAt(0)) + kind.plural().substring(1) + "/" + verb, name, () -> {
+                    work.run();
+                    return true;
+                });
     }
 
     private Optional<S> await(String name, Predicate<Optional<S>> expected) {

@@ -94,7 +94,10 @@ public abstract class ResourceKind<S, T> {
 
     /** Parses a declaration that may be invalid. */
     protected final Draft<S> draft(Declaration declaration) {
-        return ConfigFile.draftUntrusted(declaration.yaml(), fields -> read(fields, declaration));
+        // The parser would look for variables in a secret, and could quote it in an error.
+        Map<String, Object> others = new LinkedHashMap<>(declaration.settings());
+        others.keySet().removeAll(secretKeys());
+        return ConfigFile.draftUntrusted(YamlTree.write(others), fields -> read(fields, declaration));
     }
 
     /** Returns the JSON schema of a spec. */
@@ -120,6 +123,16 @@ public abstract class ResourceKind<S, T> {
     /** Returns the keys that are used only for the creation, and are not stored. */
     public Set<String> creationKeys() {
         return Set.of();
+    }
+
+    /** Returns the keys that are stored, but never returned. An update without one keeps its value. */
+    public Set<String> secretKeys() {
+        return Set.of();
+    }
+
+    /** Returns whether a {@code PUT} has an effect even if the stored keys stay the same. By default it has if it sets a secret. */
+    public boolean appliesUnchanged(S wanted) {
+        return secretKeys().stream().anyMatch(Specs.tree(wanted)::has);
     }
 
     /** Returns the ports that the nodes open for the resource; 0 is ignored. The declaration may be invalid. */
@@ -164,10 +177,11 @@ public abstract class ResourceKind<S, T> {
         return (content() == Content.SINGLE ? plural + " of" : noun) + " \"" + name + "\"";
     }
 
-    /** Returns the stored keys of a spec, in the form of {@link YamlTree#content}. */
+    /** Returns the keys of a spec that the API returns, in the form of {@link YamlTree#content}. */
     public final Map<String, Object> keys(S spec) {
         Map<String, Object> keys = YamlTree.contentOf(Specs.tree(spec));
         keys.keySet().removeAll(creationKeys());
+        keys.keySet().removeAll(secretKeys());
         return keys;
     }
 

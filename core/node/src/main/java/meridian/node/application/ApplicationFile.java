@@ -84,7 +84,7 @@ public final class ApplicationFile {
     }
 
     static List<ResourceKind<?, ?>> kindsAndRole(List<Component<?>> components) {
-        return Stream.concat(kindsOf(components).stream(), Stream.of(new RoleKind(components, List.of())))
+        return Stream.concat(kindsOf(components).stream(), Stream.of(new AccountKind(components, List.of())))
                 .toList();
     }
 
@@ -141,7 +141,7 @@ public final class ApplicationFile {
     List<Declaration> declarations(ResourceKind<?, ?> kind) {
         Object value = content.get(kind.section());
         if (isSingle(kind)) {
-            return value == null && !(kind instanceof RoleKind)
+            return value == null && !(kind instanceof AccountKind)
                     ? List.of()
                     : List.of(declare(kind, header.name, value));
         }

@@ -53,6 +53,7 @@ public final class Applications implements AutoCloseable {
     public Applications(NodeContext node, NodeConfig config) {
         this.node = node;
         this.ports = new PortCheck(node, config);
+        node.api().checkPortsWith((wanted, open) -> new DeclaredPorts(ports).add(wanted.path(), wanted, open));
         this.row = new JsonRow<>(node.state(), "all", Application[].class);
     }
 
@@ -74,9 +75,9 @@ public final class Applications implements AutoCloseable {
             if (inventory().find(name).isEmpty()) {
                 throw Refusal.notFound("application", name);
             }
-            RoleResource.requireNoOtherPermissions(node.access().state(), name);
+            AccountResource.requireNoOtherPermissions(node.access().state(), name);
             return new ApplicationApi.Account(
-                    RoleResource.accountOf(name), node.access().state().enabled());
+                    AccountResource.accountOf(name), node.access().state().enabled());
         });
         return this;
     }
@@ -91,7 +92,7 @@ public final class Applications implements AutoCloseable {
     }
 
     private ApplyPlan plan(Request request, ApplicationFile file) {
-        return new ApplyPlan(file, node, request, inventory(), new DeclaredPorts(ports, file.problems()));
+        return new ApplyPlan(file, node, request, inventory(), new DeclaredPorts(ports));
     }
 
     private ApplicationApi.Started apply(Request request, ApplicationApi.Apply options) {

@@ -42,7 +42,8 @@ final class ApplyPlan {
                 .forEach(kind -> sections.put(kind, file.declarations(kind)));
         List<String> grants = new ArrayList<>();
         sections.forEach((kind, all) -> all.forEach(each -> grants.addAll(kind.grants(each.name()))));
-        RoleResource role = new RoleResource(node, new RoleKind(node.report().components(), grants));
+        AccountResource role =
+                new AccountResource(node, new AccountKind(node.report().components(), grants));
         // First, because processes start with its user.
         sections.putFirst(role.kind(), file.declarations(role.kind()));
         Set<String> ids = new TreeSet<>();
@@ -62,7 +63,7 @@ final class ApplyPlan {
             if (!all.isEmpty() || !undeclared(kind).isEmpty()) {
                 node.api()
                         .find(kind)
-                        .or(() -> Optional.of(node.api().handlerOf(role)).filter(_ -> kind instanceof RoleKind))
+                        .or(() -> Optional.of(node.api().handlerOf(role)).filter(_ -> kind instanceof AccountKind))
                         .ifPresentOrElse(
                                 handler -> compare(handler, all),
                                 () -> file.problems()
@@ -74,7 +75,7 @@ final class ApplyPlan {
         // Last, because a component that the comparison has started may have created a space.
         created.forEach(this::checkQuota);
         file.problems().throwIfAny();
-        RoleResource.requireNoOtherPermissions(node.access().state(), application.name());
+        AccountResource.requireNoOtherPermissions(node.access().state(), application.name());
     }
 
     Application application() {
@@ -135,7 +136,11 @@ final class ApplyPlan {
         Optional.ofNullable(wholeByPart.get(change.id()))
                 .ifPresent(whole -> file.problems().add(path, "is a part of " + whole));
         List<ResourceKind.Port> open = change.kind().ports(declaration.with(change.currentKeys()));
-        change.kind().ports(declaration).forEach(port -> ports.add(path, port, open));
+        for (ResourceKind.Port port : change.kind().ports(declaration)) {
+            List<String> key =
+                    Stream.concat(path.stream(), port.path().stream()).toList();
+            ports.add(key, port, open).ifPresent(problem -> file.problems().add(key, problem));
+        }
         if (change.current().isEmpty()) {
             created.computeIfAbsent(change.handler().resource(), _ -> new ArrayList<>())
                     .add(change.name());

@@ -10,29 +10,32 @@ import meridian.base.Address;
 import meridian.component.api.ResourceKind.Port;
 import meridian.node.application.PortCheck.Socket;
 
-/** Finds the ports of an application file that collide with each other or with the cluster's. */
+/** Finds the ports of an application file or a request that collide with each other or with the cluster's. */
 final class DeclaredPorts {
     private final PortCheck cluster;
-    private final FileProblems problems;
+
     private final Map<Socket, String> keys = new LinkedHashMap<>();
 
-    DeclaredPorts(PortCheck cluster, FileProblems problems) {
+    DeclaredPorts(PortCheck cluster) {
         this.cluster = cluster;
-        this.problems = problems;
     }
 
-    /** @param open the ports that the resource has already */
-    void add(List<String> resource, Port port, List<Port> open) {
-        List<String> path =
-                Stream.concat(resource.stream(), port.path().stream()).toList();
+    /**
+     * Returns why the port cannot be used, or else remembers it for the next ones.
+     *
+     * @param path of its key
+     * @param open the ports that the resource has already
+     */
+    Optional<String> add(List<String> path, Port port, List<Port> open) {
         List<Socket> own = open.stream().flatMap(this::sockets).toList();
         List<Socket> wanted = sockets(port).toList();
-        wanted.stream()
+        Optional<String> found = wanted.stream()
                 .flatMap(socket -> problem(socket, own).map(text -> describe(socket, port) + " " + text).stream())
-                .findFirst()
-                .ifPresentOrElse(
-                        problem -> problems.add(path, problem),
-                        () -> wanted.forEach(socket -> keys.put(socket, String.join(".", path))));
+                .findFirst();
+        if (found.isEmpty()) {
+            wanted.forEach(socket -> keys.put(socket, String.join(".", path)));
+        }
+        return found;
     }
 
     private Stream<Socket> sockets(Port port) {

@@ -49,8 +49,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 file.put(kind.section(), ApplicationFile.isSingle(kind) ? resources.get(name) : resources);
             }
         }
-        RoleKind role = new RoleKind(node.report().components(), implied);
-        new RoleResource(node, role)
+        AccountKind role = new AccountKind(node.report().components(), implied);
+        new AccountResource(node, role)
                 .find(name)
                 .map(spec -> spec.grants().stream()
                         .filter(grant -> !implied.contains(grant))

@@ -101,7 +101,12 @@ record ResourceChange<S>(
 
     Change<S> to(S spec, Application application) {
         return new Change<>(
-                name, current, spec, true, application.resources(), Set.of(RoleResource.accountOf(application.name())));
+                name,
+                current,
+                spec,
+                true,
+                application.resources(),
+                Set.of(AccountResource.accountOf(application.name())));
     }
 
     /**

@@ -311,8 +311,13 @@ public final class ConfigFile implements Fields {
     private <T> T parse(Kind<T> kind, String name, Node node) {
         String text = shown(node);
         try {
-            if (node instanceof ScalarNode) {
-                text = fill(text).strip();
+            if (node instanceof ScalarNode scalar) {
+                // Spaces within quotes are meant. Those around a block or a variable's value are not.
+                boolean isQuoted = scalar.getScalarStyle() == DumperOptions.ScalarStyle.SINGLE_QUOTED
+                        || scalar.getScalarStyle() == DumperOptions.ScalarStyle.DOUBLE_QUOTED;
+                text = isQuoted && !VARIABLE.matcher(text).find()
+                        ? text
+                        : fill(text).strip();
                 T value = kind.parser().apply(text);
                 if (value instanceof Path file) {
                     confinement.pathRefusal.apply(folder.resolve(file)).ifPresent(reason -> reportError(name, reason));

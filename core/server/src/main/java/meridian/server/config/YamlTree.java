@@ -130,6 +130,10 @@ public final class YamlTree {
         DumperOptions options = new DumperOptions();
         options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
         options.setSplitLines(false);
+        // Two empty lists may be one object.
+        options.setDereferenceAliases(true);
+        // By default a text with a control character would become Base64.
+        options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
         return options;
     }
 

@@ -6,9 +6,9 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.command.ClusterConnection;
 import meridian.command.Waiting;
-import meridian.protocol.SpaceStatus;
-import meridian.spaces.SpaceHealthText;
+import meridian.spaces.GroupStatus;
 import meridian.spaces.SpaceKind;
+import meridian.spaces.SpaceStatus;
 import meridian.spaces.Spaces;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -56,16 +56,16 @@ final class MoveCommand extends SpaceCommand {
         }
     }
 
-    private SpaceStatus shardOfKey(SpaceStatus space) {
-        return space.getShardsList().stream()
-                .filter(shard -> Bytes.wrap(shard.getStart().toByteArray()).compareTo(Bytes.utf8(key)) <= 0)
+    private GroupStatus shardOfKey(SpaceStatus space) {
+        return space.shards().stream()
+                .filter(shard -> shard.start().compareTo(Bytes.utf8(key)) <= 0)
                 .toList()
                 .getLast()
-                .getGroup();
+                .group();
     }
 
     private Optional<String> pendingInAll(SpaceStatus space) {
-        List<String> pending = SpaceHealthText.groups(space).stream()
+        List<String> pending = space.groups().stream()
                 .flatMap(group -> pending(group).stream())
                 .toList();
         return pending.size() > 1
@@ -73,13 +73,11 @@ final class MoveCommand extends SpaceCommand {
                 : pending.stream().findFirst();
     }
 
-    private Optional<String> pending(SpaceStatus group) {
-        if (!group.getHome().equals(home) || (group.getWantedVotersCount() == 0 && !name.equals(Spaces.DEFAULT))) {
+    private Optional<String> pending(GroupStatus group) {
+        if (!group.home().equals(home) || (group.wanted().isEmpty() && !name.equals(Spaces.DEFAULT))) {
             return Optional.of("is waiting for its placement");
         }
-        return SpaceHealthText.move(group)
-                .or(() -> SpaceHealthText.isLedFromHome(group)
-                        ? Optional.empty()
-                        : Optional.of("is transferring its leadership"));
+        return group.move()
+                .or(() -> Optional.of("is transferring its leadership").filter(_ -> !group.ledFromHome()));
     }
 }

@@ -1,5 +1,6 @@
 package meridian.spaces.command;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +17,13 @@ import meridian.command.RemoteCommand;
 import meridian.command.Waiting;
 import meridian.component.ImpactReport;
 import meridian.component.api.Item;
+import meridian.component.api.ResourceClient;
 import meridian.component.api.ResourceCommands;
-import meridian.protocol.RegionStatus;
-import meridian.protocol.SpaceStatus;
-import meridian.protocol.SurveyRequest;
-import meridian.protocol.SurveyResponse;
 import meridian.server.Json;
-import meridian.server.Refusal;
-import meridian.spaces.SpaceHealthText;
+import meridian.spaces.GroupStatus;
 import meridian.spaces.SpaceKind;
+import meridian.spaces.SpaceStatus;
+import meridian.spaces.Survey;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -56,33 +55,13 @@ public abstract class SpaceCommand extends RemoteCommand {
     }
 
     /** Shows what is pending until nothing is, and returns the last status. */
-    final SpaceKind.Status follow(
+    final SpaceStatus follow(
             ClusterConnection cluster, String name, Waiting waiting, Function<SpaceStatus, Optional<String>> progress) {
-        return SpaceHealthText.status(waiting.follow(
-                () -> find(cluster, name),
+        return waiting.follow(
+                () -> new ResourceClient<>(SpaceKind.KIND, cluster).get(name).observed(),
                 space -> progress.apply(space).map(text -> "Space " + name + " " + text + "."),
                 STEP_TIMEOUT,
-                screen));
-    }
-
-    static SurveyResponse survey(ClusterConnection cluster) {
-        return cluster.spaces().survey(SurveyRequest.getDefaultInstance());
-    }
-
-    /** Nodes announce their sites shortly after their first start. */
-    static SurveyResponse awaitRegions(ClusterConnection cluster) {
-        Poll.until(
-                READY_MAX,
-                () -> survey(cluster).getSpaces(0).getReplicasList().stream()
-                        .noneMatch(each -> each.getReady() && each.getRegion().isEmpty()));
-        return survey(cluster);
-    }
-
-    static SpaceStatus find(ClusterConnection cluster, String name) {
-        return survey(cluster).getSpacesList().stream()
-                .filter(each -> each.getName().equals(name))
-                .findFirst()
-                .orElseThrow(() -> Refusal.notFound("space", name));
+                screen);
     }
 
     /** {@code region list}. */
@@ -95,44 +74,40 @@ public abstract class SpaceCommand extends RemoteCommand {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            SurveyResponse survey = awaitRegions(cluster);
+            Poll.until(READY_MAX, () -> SpaceKind.SURVEY.send(cluster).knowsRegions());
+            Survey survey = SpaceKind.SURVEY.send(cluster);
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "SPACES THAT WOULD STOP"));
-            survey.getRegionsList().forEach(region -> rows.add(row(region, survey)));
+            survey.regions().forEach(region -> rows.add(row(region, survey)));
             ImpactReport impact = ImpactReport.fetch(
-                    cluster,
-                    survey.getRegionsList().stream().map(RegionStatus::getName).toList());
-            output.print(() -> SpaceHealthText.json(survey).set("impact", Json.tree(impact.groups())), () -> {
+                    cluster, survey.regions().stream().map(Survey.Region::name).toList());
+            output.print(() -> ((ObjectNode) Json.tree(survey)).set("impact", Json.tree(impact.groups())), () -> {
                 screen.table(rows);
                 ImpactTable.print(impact, screen);
             });
         }
 
-        private static List<String> row(RegionStatus region, SurveyResponse survey) {
-            String name = region.getName();
-            String trips = region.getRoundTripMillisMap().entrySet().stream()
+        private static List<String> row(Survey.Region region, Survey survey) {
+            String name = region.name();
+            String trips = region.roundTripMillis().entrySet().stream()
                     .filter(each -> !each.getKey().equals(name))
                     .map(each -> each.getKey() + " " + Math.round(each.getValue()) + " ms")
                     .collect(Collectors.joining(", "));
             return List.of(
                     name,
-                    region.getNodesUp() + " of " + region.getNodes(),
+                    region.up() + " of " + region.nodes(),
                     SpaceTables.orDash(trips),
+                    names(survey, group -> group.leaderRegion().equals(Optional.of(name))),
                     names(
                             survey,
-                            space -> SpaceHealthText.leader(space)
-                                    .filter(leader -> leader.getRegion().equals(name))
-                                    .isPresent()),
-                    names(
-                            survey,
-                            space -> space.getSpareVoters() >= 0
-                                    && !space.getCanLoseList().contains(name)));
+                            group ->
+                                    group.spareVoters() >= 0 && !group.canLose().contains(name)));
         }
 
-        private static String names(SurveyResponse survey, Predicate<SpaceStatus> wanted) {
-            return SpaceTables.orDash(survey.getSpacesList().stream()
-                    .filter(wanted)
-                    .map(SpaceStatus::getName)
+        private static String names(Survey survey, Predicate<GroupStatus> wanted) {
+            return SpaceTables.orDash(survey.spaces().stream()
+                    .filter(space -> wanted.test(space.group()))
+                    .map(SpaceStatus::name)
                     .collect(Collectors.joining(", ")));
         }
     }

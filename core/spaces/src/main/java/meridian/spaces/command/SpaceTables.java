@@ -5,7 +5,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import meridian.command.Screen;
 import meridian.component.Formats;
-import meridian.spaces.SpaceKind;
+import meridian.spaces.GroupStatus;
+import meridian.spaces.SpaceStatus;
 
 /** Prints spaces as tables. */
 final class SpaceTables {
@@ -15,7 +16,7 @@ final class SpaceTables {
         return text.isEmpty() ? "-" : text;
     }
 
-    static void list(Stream<SpaceKind.Status> spaces, Screen screen) {
+    static void list(Stream<SpaceStatus> spaces, Screen screen) {
         screen.table(Stream.concat(
                         Stream.of(List.of(
                                 "SPACE",
@@ -28,32 +29,32 @@ final class SpaceTables {
                                 "READ LEASES")),
                         spaces.map(space -> List.of(
                                 space.name(),
-                                orDash(space.home()),
+                                orDash(space.group().home()),
                                 orDash(space.survive()),
                                 leader(space),
                                 space.voters(),
-                                space.canLose(),
+                                space.tolerates(),
                                 space.port() == 0 ? "-" : Integer.toString(space.port()),
                                 space.readLeases() ? "on" : "-")))
                 .toList());
     }
 
-    private static String leader(SpaceKind.Status space) {
-        if (space.leader().isEmpty()) {
+    private static String leader(SpaceStatus space) {
+        if (space.group().leader().isEmpty()) {
             return isPaxos(space) ? "paxos" : "-";
         }
         return space.shards().size() > 1
                 ? space.shards().size() + " shards"
-                : space.leader() + " " + space.leaderRegion();
+                : space.group().leader() + " " + space.group().leaderRegion().orElse("");
     }
 
-    private static boolean isPaxos(SpaceKind.Status space) {
-        return space.kind().equals("paxos");
+    private static boolean isPaxos(SpaceStatus space) {
+        return space.group().paxos() != null;
     }
 
     /** Prints its shards, or each node's role in it. */
-    static void show(SpaceKind.Status space, Screen screen) {
-        if (space.copies() > 0) {
+    static void show(SpaceStatus space, Screen screen) {
+        if (!space.shards().isEmpty()) {
             shards(space, screen);
         } else {
             nodes(space, screen);
@@ -63,7 +64,7 @@ final class SpaceTables {
         }
     }
 
-    static void shards(SpaceKind.Status space, Screen screen) {
+    static void shards(SpaceStatus space, Screen screen) {
         screen.table(
                 "SHARD KEYS SIZE REQUESTS/S HOME LEADER REPLICAS STATE",
                 space.shards().stream()
@@ -72,17 +73,17 @@ final class SpaceTables {
                                 shard.range(),
                                 shard.bytes() < 0 ? "-" : Formats.bytes(shard.bytes()),
                                 shard.requestsPerSecond(),
-                                shard.home(),
-                                orDash(shard.leader()),
-                                String.join(" ", shard.voters()),
+                                shard.group().home(),
+                                orDash(shard.group().leader()),
+                                String.join(" ", shard.group().nodes(GroupStatus.Replica::voter)),
                                 shard.activity().isEmpty() ? "ready" : shard.activity())));
         screen.remark(
-                space.spareVoters() < 0
+                space.group().spareVoters() < 0
                         ? "A shard has no majority."
-                        : "Tolerates the loss of: " + space.canLose() + ".");
+                        : "Tolerates the loss of: " + space.tolerates() + ".");
     }
 
-    private static void nodes(SpaceKind.Status space, Screen screen) {
+    private static void nodes(SpaceStatus space, Screen screen) {
         screen.table(Stream.concat(
                         Stream.of(List.of(
                                 "NODE",
@@ -93,31 +94,35 @@ final class SpaceTables {
                                 "ROUND TRIPS EACH",
                                 "CONFLICTS",
                                 "FAILED")),
-                        space.replicas().stream()
+                        space.group().replicas().stream()
                                 .map(each -> List.of(
                                         each.node(),
                                         orDash(each.region()),
                                         role(space, each),
                                         each.ready() ? "yes" : "no",
-                                        Long.toString(each.proposals()),
-                                        each.proposals() == 0
+                                        Long.toString(each.proposer().proposals()),
+                                        each.proposer().proposals() == 0
                                                 ? "-"
                                                 : String.format(
-                                                        Locale.ROOT, "%.2f", (double) each.rounds() / each.proposals()),
-                                        Long.toString(each.conflicts()),
-                                        Long.toString(each.failures()))))
+                                                        Locale.ROOT,
+                                                        "%.2f",
+                                                        (double) each.proposer().rounds()
+                                                                / each.proposer()
+                                                                        .proposals()),
+                                        Long.toString(each.proposer().conflicts()),
+                                        Long.toString(each.proposer().failures()))))
                 .map(row -> isPaxos(space) ? row : row.subList(0, 4))
                 .toList());
-        screen.remark("Tolerates the loss of: " + space.canLose() + "."
-                + (space.joint() ? " An acceptor is being replaced." : "")
+        screen.remark("Tolerates the loss of: " + space.tolerates() + "."
+                + (space.group().changesAcceptors() ? " An acceptor is being replaced." : "")
                 + (space.move().isEmpty() ? "" : " It " + space.move() + "."));
     }
 
-    private static String role(SpaceKind.Status space, SpaceKind.Replica replica) {
+    private static String role(SpaceStatus space, GroupStatus.Replica replica) {
         if (isPaxos(space)) {
             return replica.voter() ? "acceptor" : "proposer";
         }
-        if (replica.node().equals(space.leader())) {
+        if (replica.node().equals(space.group().leader())) {
             return "leader";
         }
         return replica.voter() ? "voter" : "learner";

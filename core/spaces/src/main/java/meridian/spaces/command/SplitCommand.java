@@ -3,8 +3,8 @@ package meridian.spaces.command;
 import java.util.Optional;
 import meridian.command.ClusterConnection;
 import meridian.command.Waiting;
-import meridian.protocol.ShardStatus;
 import meridian.spaces.SpaceKind;
+import meridian.spaces.SpaceStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -35,8 +35,8 @@ final class SplitCommand extends SpaceCommand {
                         name,
                         waiting,
                         space -> Optional.of("is splitting a shard")
-                                .filter(_ -> space.getShardsCount() <= before
-                                        || space.getShardsList().stream().anyMatch(ShardStatus::getSplitting))),
+                                .filter(_ -> space.shards().size() <= before
+                                        || space.shards().stream().anyMatch(SpaceStatus.Shard::splitting))),
                 screen);
     }
 }

@@ -204,12 +204,13 @@ class ClusterCacheTest {
             await(200, () -> gateway.send("PURGE", "/a", "", anna).status());
             assertThat(gateway.send("PURGE", "/a", "", guest).status()).isEqualTo(401);
             assertThat(gateway.send("PURGE", "/anonymous", "").status()).isEqualTo(401);
-            commands.until("audit --refused", "Edge/PURGE +refused +site/anonymous");
+            commands.until("audit --refused --user root", "Edge/PURGE +refused +site/anonymous");
             // The node may not know the new token yet.
             await(
                     true,
                     () -> gateway.send("PURGE", "/a", "", guest).status() == 401
-                            && commands.done("audit --refused --user guest").contains("Edge/PURGE"));
+                            && commands.done("audit --refused --of guest --user root")
+                                    .contains("Edge/PURGE"));
             RawClient console = new RawClient(nodes.cluster.port(AP, "metrics"));
             assertThat(console.get("/api/edge/cache", "Host: localhost", anna).status())
                     .isEqualTo(403);

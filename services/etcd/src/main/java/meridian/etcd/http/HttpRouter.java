@@ -30,7 +30,7 @@ record HttpRouter(JsonGateway gateway) {
             return page(
                     reply, HttpResponseStatus.FORBIDDEN, "Browser requests are not allowed: omit the Origin header.");
         }
-        if (uri.path().startsWith(ApiCall.PREFIX) && gateway.api().isPresent()) {
+        if (uri.rawPath().startsWith(ApiCall.PREFIX) && gateway.api().isPresent()) {
             return new ApiTask(gateway.api().get(), request, metadata(request), origin, gateway);
         }
         Optional<JsonRoutes.Route> route = gateway.routes().find(uri.path());

@@ -54,7 +54,7 @@ public abstract class FilesCommand extends BaseCommand implements Callable<Integ
                                 CommandEntry.of("share", () -> new Share()),
                                 CommandEntry.of("key", () -> new Key()),
                                 CommandEntry.of("repair", () -> new Repair())))
-                .suggestedFor("s3", "minio");
+                .suggestedFor("s3", "minio", "bucket");
     }
 
     private static List<CommandEntry> buckets() {

@@ -6,15 +6,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.access.AccessKey;
+import meridian.access.ApiToken;
 import meridian.access.ApiTokens;
-import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.component.api.Api;
-import meridian.protocol.CreateTokenRequest;
-import meridian.protocol.CreateTokenResponse;
-import meridian.protocol.RevokeTokenRequest;
+import meridian.component.api.TokenApi;
 import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
@@ -49,32 +47,28 @@ final class FilesOptions {
                         .filter(name -> !name.isEmpty()));
     }
 
-    private CreateTokenResponse token(ClusterConnection cluster, Duration life) {
-        return cluster.access()
-                .createToken(CreateTokenRequest.newBuilder()
-                        .setUser(user().orElseThrow())
-                        .setTitle("files")
-                        .setTtlSeconds(life.toSeconds())
-                        .build());
+    private ApiToken.Issued createToken(Duration life) {
+        return remote.with(cluster -> TokenApi.create(cluster, user().orElseThrow(), "files", life));
     }
 
     /** @param life lifetime of a newly created key; zero for no expiry */
     S3Client lasting(Duration life) {
-        return given().orElseGet(() ->
-                client().withKeyOf(remote.with(cluster -> token(cluster, life)).getSecret()));
+        if (passwords.token().isEmpty() && user().isEmpty()) {
+            // With access control this fails, as the key without a user would later.
+            remote.with(cluster -> Api.CURRENT_USER.send(cluster));
+        }
+        return given().orElseGet(() -> client().withKeyOf(createToken(life).secret()));
     }
 
     /** A key created for the call is revoked afterwards. */
     void with(Consumer<S3Client> work) {
         given().ifPresentOrElse(work, () -> {
-            CreateTokenResponse token = remote.with(cluster -> token(cluster, Duration.ofDays(1)));
+            ApiToken.Issued issued = createToken(Duration.ofDays(1));
             try {
-                work.accept(client().withKeyOf(token.getSecret()));
+                work.accept(client().withKeyOf(issued.secret()));
             } finally {
-                remote.with(cluster -> cluster.access()
-                        .revokeToken(RevokeTokenRequest.newBuilder()
-                                .setId(token.getToken().getId())
-                                .build()));
+                remote.with(
+                        cluster -> TokenApi.DELETE.send(cluster, issued.token().id()));
             }
         });
     }

@@ -11,9 +11,11 @@ import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
 import meridian.command.InputFile;
+import meridian.command.PasswordSource;
 import meridian.component.api.Declaration;
 import meridian.component.api.PlacementOptions;
 import meridian.component.api.ResourceCommands;
+import meridian.flow.ConnectionKind;
 import meridian.flow.FlowApi;
 import meridian.flow.PipelineKind;
 import meridian.pipeline.PipelineFile;
@@ -47,8 +49,22 @@ public final class FlowCommands {
                                         CommandEntry.of("replay", () -> new PipelineCommands.Replay()),
                                         CommandEntry.of("stop", () -> new PipelineCommands.Stop()),
                                         CommandEntry.of("schema", () -> new Schema()),
-                                        ConnectionCommands.group()))
+                                        CommandEntry.group(
+                                                "connection",
+                                                "Manages the databases and HTTP APIs that pipelines use.",
+                                                () -> connections())))
                 .suggestedFor("pipeline", "flink");
+    }
+
+    private static List<CommandEntry> connections() {
+        return new ResourceCommands<>(ConnectionKind.KIND, "flow connection", "shop")
+                .spelling("url", "URL")
+                .prompting((spec, _) -> !String.valueOf(spec.get("url")).startsWith("http")
+                        || !spec.getOrDefault("header", "").equals(""))
+                .help("The secret is read from " + PasswordSource.NEW + " or a prompt.")
+                .examples("create", "postgres://flow@db/shop", "https://crm.example/api --header X-Api-Key")
+                .examples("set", "postgres://flow@db2/shop")
+                .with();
     }
 
     private abstract static class FileCommand extends FlowCommand {

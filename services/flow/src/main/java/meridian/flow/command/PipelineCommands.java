@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
+import meridian.command.Confirmation;
 import meridian.command.Failure;
 import meridian.command.Output;
 import meridian.flow.FlowApi;
@@ -100,8 +101,12 @@ final class PipelineCommands {
         @Option(names = "--from", paramLabel = "TIME", description = "Begin at this time in topics and webhooks.")
         private String from = "";
 
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
         @Override
         protected void run(ClusterConnection cluster) {
+            confirmation.require("the state of pipeline \"" + name + "\", and writes its results again");
             try {
                 change(
                         cluster,
@@ -118,8 +123,12 @@ final class PipelineCommands {
             description = "Emits a pipeline's open windows, ends it, and discards its state.",
             footer = {"", "Examples:", "  meridian flow stop sales"})
     static final class Stop extends Change {
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
         @Override
         protected void run(ClusterConnection cluster) {
+            confirmation.require("the state of pipeline \"" + name + "\"");
             change(cluster, FlowApi.STOP, name);
         }
     }

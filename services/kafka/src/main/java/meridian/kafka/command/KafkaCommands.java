@@ -29,7 +29,8 @@ public final class KafkaCommands {
 
     public static List<CommandEntry> all() {
         return List.of(CommandEntry.group(
-                "kafka", "Manages topics, queues, consumer groups and change feeds.", () -> subcommands()));
+                        "kafka", "Manages topics, queues, consumer groups and change feeds.", () -> subcommands())
+                .suggestedFor("topic", "queue"));
     }
 
     private static List<CommandEntry> subcommands() {
@@ -71,13 +72,15 @@ public final class KafkaCommands {
 
     private static void print(TopicKind.Status topic, Screen screen) {
         screen.table(
-                "PARTITION LEADER REPLICAS IN-SYNC",
+                "PARTITION LEADER REPLICAS IN-SYNC START END",
                 topic.partitions().stream()
                         .map(each -> List.of(
                                 each.partition(),
                                 Objects.toString(each.leader(), "none"),
                                 ids(each.replicas()),
-                                ids(each.inSync()))));
+                                ids(each.inSync()),
+                                Objects.toString(each.begin(), "-"),
+                                Objects.toString(each.end(), "-"))));
         topic.settings().forEach((key, value) -> screen.print(Text.printable(key + "=" + value)));
     }
 

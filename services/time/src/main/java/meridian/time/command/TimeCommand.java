@@ -127,7 +127,7 @@ public final class TimeCommand extends BaseCommand implements Callable<Integer> 
                 amount(source.jitterSeconds(), Durations::of),
                 amount(source.boundSeconds(), Durations::of),
                 source.kernelStamps() ? "kernel" : "own",
-                source.trouble());
+                source.error());
     }
 
     private static String sign(String mark) {

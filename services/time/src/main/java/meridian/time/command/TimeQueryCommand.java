@@ -143,7 +143,7 @@ final class TimeQueryCommand extends BaseCommand implements Callable<Integer> {
                 .put("delaySeconds", seconds(result.delay()))
                 .put("answers", result.responses())
                 .put("kernelStamps", result.kernelStamps())
-                .put("trouble", result.failure());
+                .put("error", result.failure());
     }
 
     private static ObjectNode json(NtpQuery.Verdict verdict) {

@@ -13,10 +13,10 @@ class TimeCommandTest {
              "sources": [
                {"server": "10.0.0.1:123", "mark": "chosen", "stratum": 2, "reach": 255, "pollSeconds": 64.0,
                 "sinceAnswerSeconds": 12.0, "offsetSeconds": -0.0000015, "delaySeconds": 0.0002,
-                "jitterSeconds": null, "boundSeconds": 0.0001, "kernelStamps": true, "trouble": ""},
+                "jitterSeconds": null, "boundSeconds": 0.0001, "kernelStamps": true, "error": ""},
                {"server": "10.0.0.2:123", "mark": "lies", "stratum": 0, "reach": 1, "pollSeconds": 64.0,
                 "sinceAnswerSeconds": null, "offsetSeconds": null, "delaySeconds": null, "jitterSeconds": null,
-                "boundSeconds": null, "kernelStamps": false, "trouble": "no answer"}],
+                "boundSeconds": null, "kernelStamps": false, "error": "no answer"}],
              "served": null}
             """;
 

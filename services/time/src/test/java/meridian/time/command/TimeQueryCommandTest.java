@@ -60,7 +60,7 @@ class TimeQueryCommandTest {
         assertThat(json.at("/servers/0/boundSeconds").asDouble()).isEqualTo(12_345e-9);
         assertThat(json.at("/servers/0/delaySeconds").asDouble()).isEqualTo(1e-3);
         assertThat(json.at("/servers/1/offsetSeconds").isNull()).isTrue();
-        assertThat(json.at("/servers/1/trouble").asText()).isEqualTo("no answer");
+        assertThat(json.at("/servers/1/error").asText()).isEqualTo("no answer");
         assertThat(json.get("verdict").isNull()).isTrue();
     }
 

@@ -6,15 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
-import meridian.bench.Connections;
 import meridian.bench.Drill;
 import meridian.bench.Protocol;
 import meridian.bench.Suite;
 import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
-import meridian.protocol.SetReadLeasesRequest;
-import meridian.protocol.SpacesGrpc;
 
 /** Linearizable reads of one client in the home region of a space. */
 record ReadLeasesSuite(RegionsSuite regions, boolean leases) implements Suite {
@@ -31,13 +28,7 @@ record ReadLeasesSuite(RegionsSuite regions, boolean leases) implements Suite {
     @Override
     public void fill(List<Address> endpoints) {
         regions.fill(endpoints);
-        try (Connections connections = new Connections(endpoints, 1)) {
-            SpacesGrpc.newBlockingStub(connections.of(0))
-                    .setReadLeases(SetReadLeasesRequest.newBuilder()
-                            .setName(RegionsSuite.SPACE)
-                            .setEnabled(leases)
-                            .build());
-        }
+        regions.putSpace(endpoints, Map.of("survive", "region", "read-leases", leases));
     }
 
     @Override

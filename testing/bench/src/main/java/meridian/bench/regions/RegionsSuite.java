@@ -39,8 +39,9 @@ import meridian.bench.etcd.EtcdProtocol;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SpacesGrpc;
+import meridian.command.ApiClient;
+import meridian.command.Failure;
+import meridian.server.Json;
 
 /**
  * One client in each region, and a leader in the first. All calls name a space and a staleness, which etcd ignores.
@@ -129,17 +130,25 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
     void fill(List<Address> endpoints, String survive) {
         try (Connections connections = new Connections(endpoints, 1)) {
             if (!kind.isEmpty()) {
-                until(
-                        "there is a space",
-                        () -> SpacesGrpc.newBlockingStub(connections.of(0))
-                                .createSpace(CreateSpaceRequest.newBuilder()
-                                        .setName(SPACE)
-                                        .setSurvive(survive)
-                                        .setKind(kind)
-                                        .build())
-                                .isInitialized());
+                putSpace(endpoints, Map.of("survive", survive, "kind", kind));
             }
             awaitHome(connections, endpoints);
+        }
+    }
+
+    /** Creates or changes the space. */
+    void putSpace(List<Address> endpoints, Map<String, Object> spec) {
+        until("there is a space", () -> send(endpoints, "PUT", "", spec));
+    }
+
+    /** Sends a request about the space to the first node's administration API. */
+    static boolean send(List<Address> endpoints, String method, String action, Map<String, Object> body) {
+        try {
+            new ApiClient(endpoints.getFirst().toString(), Optional.empty(), Optional.empty())
+                    .send(method, "spaces/" + SPACE + action, Json.tree(body), Map.of(), TIMEOUT);
+            return true;
+        } catch (Failure _) {
+            return false;
         }
     }
 

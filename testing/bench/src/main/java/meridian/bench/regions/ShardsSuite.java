@@ -1,6 +1,5 @@
 package meridian.bench.regions;
 
-import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.TxnRequest;
 import java.time.Duration;
@@ -25,9 +24,6 @@ import meridian.bench.Suite;
 import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SpacesGrpc;
-import meridian.protocol.SplitShardRequest;
 
 /** @param sharded if not, the same keys are in one group */
 record ShardsSuite(RegionsSuite base, int shards, boolean sharded) implements Suite, Drill {
@@ -86,21 +82,20 @@ record ShardsSuite(RegionsSuite base, int shards, boolean sharded) implements Su
 
     @Override
     public void fill(List<Address> endpoints) {
-        CreateSpaceRequest space = CreateSpaceRequest.newBuilder()
-                .setName(RegionsSuite.SPACE)
-                .setSurvive("zone")
-                .setSharded(sharded)
-                .setQuotaBytes(1L << 40)
-                .addAllSplitKeys(IntStream.range(1, sharded ? shards : 1)
-                        .mapToObj(shard -> ByteString.copyFromUtf8(key(shard, "")))
-                        .toList())
-                .build();
+        base.putSpace(
+                endpoints,
+                Map.of(
+                        "survive",
+                        "zone",
+                        "sharded",
+                        sharded,
+                        "quota-mib",
+                        1 << 20,
+                        "split-at",
+                        IntStream.range(1, sharded ? shards : 1)
+                                .mapToObj(shard -> key(shard, ""))
+                                .toList()));
         try (Connections connections = new Connections(endpoints, 1)) {
-            base.until(
-                    "there is a space",
-                    () -> SpacesGrpc.newBlockingStub(connections.of(0))
-                            .createSpace(space)
-                            .isInitialized());
             IntStream.range(0, endpoints.size()).forEach(node -> base.awaitWrite(connections, node));
         }
     }
@@ -121,17 +116,11 @@ record ShardsSuite(RegionsSuite base, int shards, boolean sharded) implements Su
         Ticker ticker = base.ticker();
         long longest = 0;
         try (Connections connections = new Connections(running.endpoints(), 1)) {
-            SplitShardRequest split = SplitShardRequest.newBuilder()
-                    .setName(RegionsSuite.SPACE)
-                    .setKey(ByteString.copyFromUtf8("0" + Machine.clock().unixMillis()))
-                    .build();
+            Map<String, Object> split = Map.of("at", "0" + Machine.clock().unixMillis());
             KVGrpc.KVBlockingStub keys = KVGrpc.newBlockingStub(RegionsSuite.inSpace(connections, 0));
             base.until(
                     "the split is accepted",
-                    () -> !sharded
-                            || SpacesGrpc.newBlockingStub(connections.of(0))
-                                    .splitShard(split)
-                                    .isInitialized());
+                    () -> !sharded || RegionsSuite.send(running.endpoints(), "POST", "/split", split));
             for (long begin = ticker.nanos(); ticker.since(begin).compareTo(SPLIT_WINDOW) < 0; ) {
                 long sent = ticker.nanos();
                 keys.put(PaxosSuite.put(key(0, 0)));

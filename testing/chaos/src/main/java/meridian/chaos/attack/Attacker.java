@@ -1,21 +1,15 @@
 package meridian.chaos.attack;
 
-import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.AuthRoleAddRequest;
-import io.etcd.jetcd.api.AuthUserAddRequest;
-import io.etcd.jetcd.api.AuthUserGrantRoleRequest;
-import io.grpc.Channel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import meridian.access.Permission;
-import meridian.command.ClusterConnection;
+import meridian.command.ApiClient;
 import meridian.component.ResourceKinds;
+import meridian.component.api.TokenApi;
 import meridian.main.Components;
-import meridian.protocol.CreateTokenRequest;
-import meridian.protocol.GrantPermissionRequest;
-import meridian.protocol.Resource;
-import meridian.protocol.ResourcePermission;
-import meridian.protocol.ResourcePermission.Action;
+import meridian.server.Json;
 import meridian.zookeeper.ZkApi;
 
 /** A user who attacks, with an API token. */
@@ -27,54 +21,47 @@ public record Attacker(String name, String token) {
      * Creates three users: one without permissions, one who may read one resource of every kind, and one who may do everything with
      * those resources.
      */
-    public static List<Attacker> createAll(Channel node) {
-        ClusterConnection cluster = new ClusterConnection(node, Duration.ofSeconds(30));
-        List<Attacker> all = List.of(create(cluster, "guest"), create(cluster, "reader"), create(cluster, "owner"));
-        for (String kind : ResourceKinds.of(Components.ALL.stream()).kinds()) {
-            grant(cluster, "reader", kind, Action.READ);
-            grant(
-                    cluster,
-                    "owner",
-                    kind,
-                    kind.equals(Permission.KEYS) || kind.endsWith(":") ? Action.READ_WRITE : Action.ADMIN);
-        }
-        return all;
+    public static List<Attacker> createAll(ApiClient api) {
+        List<String> kinds = ResourceKinds.of(Components.ALL.stream()).kinds();
+        return List.of(
+                create(api, "guest", Stream.of()),
+                create(api, "reader", kinds.stream().map(kind -> grant("read", kind))),
+                create(
+                        api,
+                        "owner",
+                        kinds.stream()
+                                .map(kind -> grant(
+                                        kind.equals(Permission.KEYS) || kind.endsWith(":") ? "readwrite" : "admin",
+                                        kind))));
     }
 
-    private static Attacker create(ClusterConnection cluster, String name) {
-        cluster.accounts()
-                .userAdd(AuthUserAddRequest.newBuilder()
-                        .setName(name)
-                        .setPassword("a long password")
-                        .build());
-        cluster.accounts().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
-        cluster.accounts()
-                .userGrantRole(AuthUserGrantRoleRequest.newBuilder()
-                        .setUser(name)
-                        .setRole(name)
-                        .build());
+    private static Attacker create(ApiClient api, String name, Stream<Map<String, Object>> grants) {
+        Duration timeout = Duration.ofSeconds(30);
+        api.send("PUT", "roles/" + name, Json.tree(Map.of("grants", grants.toList())), Map.of(), timeout);
+        api.send(
+                "PUT",
+                "users/" + name,
+                Json.tree(Map.of("roles", List.of(name), "password", "a long password")),
+                Map.of(),
+                timeout);
         return new Attacker(
                 name,
-                cluster.access()
-                        .createToken(
-                                CreateTokenRequest.newBuilder().setUser(name).build())
-                        .getSecret());
+                TokenApi.CREATE
+                        .send(api, new TokenApi.NewToken(name, "", 0L), timeout)
+                        .secret());
     }
 
     /** Keys are granted by prefix, since one key is too little to attack with. */
-    private static void grant(ClusterConnection cluster, String role, String kind, Action action) {
-        Resource resource = Resource.newBuilder()
-                .setKind(kind.endsWith(":") ? kind + RESOURCE : kind)
-                .setName(ByteString.copyFromUtf8(kind.equals(ZkApi.KIND) ? "/" + RESOURCE : RESOURCE))
-                .setPrefix(kind.equals(Permission.KEYS))
-                .build();
-        cluster.access()
-                .grantPermission(GrantPermissionRequest.newBuilder()
-                        .setRole(role)
-                        .setPermission(ResourcePermission.newBuilder()
-                                .setAction(action)
-                                .setResource(resource))
-                        .build());
+    private static Map<String, Object> grant(String action, String kind) {
+        return Map.of(
+                "action",
+                action,
+                "on",
+                kind.endsWith(":") ? kind + RESOURCE : kind,
+                "resource",
+                kind.equals(ZkApi.KIND) ? "/" + RESOURCE : RESOURCE,
+                "prefix",
+                kind.equals(Permission.KEYS));
     }
 
     String respLogin() {

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.command.ApiClient;
 import meridian.node.FolderLock;
 import meridian.server.TlsFiles;
 
@@ -35,6 +36,12 @@ public record Endpoint(
     /** For changes of users while access control is off. Empty while the node is down. */
     public String ownerSecret() {
         return FolderLock.holder(data).flatMap(FolderLock.Holder::ownerSecret).orElse("");
+    }
+
+    /** Returns a client of the administration API, with the owner's secret. */
+    public ApiClient api() {
+        return new ApiClient(
+                address.toString(), Optional.empty(), Optional.of(ownerSecret()).filter(secret -> !secret.isEmpty()));
     }
 
     /** The CA of the node's certificate. */

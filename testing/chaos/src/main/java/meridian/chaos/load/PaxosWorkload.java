@@ -2,8 +2,8 @@ package meridian.chaos.load;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import meridian.chaos.load.Workload.Count;
-import meridian.protocol.CreateSpaceRequest;
 
 /**
  * The clients of {@link KeyValueWorkload} in a Paxos space. There is no change history, so only their responses are
@@ -16,13 +16,7 @@ final class PaxosWorkload implements Workload {
     private final KeyValueWorkload clients;
 
     PaxosWorkload(WorkloadContext stage) {
-        space = new WholeSpace(
-                stage.endpoints(),
-                CreateSpaceRequest.newBuilder()
-                        .setName(SPACE)
-                        .setKind("paxos")
-                        .setSurvive("region")
-                        .build());
+        space = new WholeSpace(stage.endpoints(), SPACE, Map.of("kind", "paxos", "survive", "region"));
         clients = new KeyValueWorkload(new WorkloadContext(
                 stage.endpoints().stream().map(each -> each.in(SPACE)).toList(),
                 stage.everything(),

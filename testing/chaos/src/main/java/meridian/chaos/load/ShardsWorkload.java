@@ -1,7 +1,5 @@
 package meridian.chaos.load;
 
-import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,18 +7,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.chaos.base.Threads;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.DeleteSpaceRequest;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SetHomeRequest;
-import meridian.protocol.ShardStatus;
-import meridian.protocol.SpacesGrpc;
-import meridian.protocol.SplitShardRequest;
-import meridian.protocol.SurveyRequest;
+import meridian.command.Failure;
+import meridian.spaces.GroupStatus;
+import meridian.spaces.SpaceKind;
+import meridian.spaces.SpaceStatus;
 import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 
@@ -53,13 +46,11 @@ final class ShardsWorkload implements Workload {
         return stage.name();
     }
 
-    private List<ByteString> keys(String... names) {
-        return Stream.of(names)
-                .map(name -> ByteString.copyFromUtf8(stage.prefix() + name))
-                .toList();
+    private List<String> keys(String... names) {
+        return Stream.of(names).map(name -> stage.prefix() + name).toList();
     }
 
-    private List<ByteString> firstSplitKeys() {
+    private List<String> firstSplitKeys() {
         return keys("txn/account/2", "txn/list0/2", "watch/k3");
     }
 
@@ -74,30 +65,21 @@ final class ShardsWorkload implements Workload {
         operator.start();
     }
 
-    private static <T> T call(Endpoint endpoint, Function<SpacesGrpc.SpacesBlockingStub, T> request) {
-        try (StoreClient client = new StoreClient(endpoint)) {
-            return request.apply(SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT));
-        }
-    }
-
-    private List<ShardStatus> shards(Endpoint endpoint) {
-        List<ShardStatus> shards =
-                call(endpoint, spaces -> spaces.survey(SurveyRequest.getDefaultInstance())).getSpacesList().stream()
-                        .filter(each -> each.getName().equals(space))
-                        .flatMap(each -> each.getShardsList().stream())
-                        .toList();
+    private List<SpaceStatus.Shard> shards(Endpoint endpoint) {
+        List<SpaceStatus.Shard> shards = WholeSpace.survey(endpoint)
+                .space(space)
+                .map(SpaceStatus::shards)
+                .orElse(List.of());
         shards.stream()
-                .filter(shard -> !shard.getGroup().getLeader().isEmpty())
-                .forEach(shard -> shard.getGroup().getReplicasList().stream()
-                        .filter(ReplicaStatus::getVoter)
-                        .forEach(voter -> voters.computeIfAbsent(shard.getNumber(), _ -> ConcurrentHashMap.newKeySet())
-                                .add(voter.getNode())));
+                .filter(shard -> !shard.group().leader().isEmpty())
+                .forEach(shard -> voters.computeIfAbsent(shard.number(), _ -> ConcurrentHashMap.newKeySet())
+                        .addAll(shard.group().nodes(GroupStatus.Replica::voter)));
         return shards;
     }
 
     private void operate() {
         SeededRandomness random = stage.randomness().fork();
-        List<ByteString> keys = keys(
+        List<String> keys = keys(
                 "txn/account/1",
                 "txn/account/3",
                 "txn/list0/1",
@@ -110,19 +92,13 @@ final class ShardsWorkload implements Workload {
             Endpoint node = random.pick(stage.endpoints());
             try {
                 shards(node);
-                call(
-                        node,
-                        spaces -> random.chance(0.4)
-                                ? spaces.splitShard(SplitShardRequest.newBuilder()
-                                        .setName(space)
-                                        .setKey(random.pick(keys))
-                                        .build())
-                                : spaces.setHome(SetHomeRequest.newBuilder()
-                                        .setName(space)
-                                        .setKey(random.pick(keys))
-                                        .setHome(random.pick(REGIONS))
-                                        .build()));
-            } catch (StatusRuntimeException _) {
+                if (random.chance(0.4)) {
+                    SpaceKind.SPLIT.send(node.api(), new SpaceKind.Split(space, random.pick(keys)), TIMEOUT);
+                } else {
+                    String key = random.pick(keys);
+                    SpaceKind.MOVE.send(node.api(), new SpaceKind.Move(space, random.pick(REGIONS), key), TIMEOUT);
+                }
+            } catch (Failure _) {
                 // The node is down, or the shard cannot split now.
             }
         }
@@ -132,12 +108,8 @@ final class ShardsWorkload implements Workload {
     public void awaitReplicas() {
         new WholeSpace(
                         stage.endpoints(),
-                        CreateSpaceRequest.newBuilder()
-                                .setName(space)
-                                .setSurvive("region")
-                                .setSharded(true)
-                                .addAllSplitKeys(firstSplitKeys())
-                                .build())
+                        space,
+                        Map.of("survive", "region", "sharded", true, "split-at", firstSplitKeys()))
                 .await();
     }
 
@@ -161,9 +133,9 @@ final class ShardsWorkload implements Workload {
                 "no lock, decision or split is left",
                 SETTLED_MAX,
                 () -> shards(first).stream()
-                        .allMatch(shard -> shard.getTransactions() == 0
-                                && !shard.getSplitting()
-                                && !shard.getGroup().getLeader().isEmpty()));
+                        .allMatch(shard -> shard.transactions() == 0
+                                && !shard.splitting()
+                                && !shard.group().leader().isEmpty()));
         try (StoreClient client = new StoreClient(endpoints.getFirst())) {
             Await.until(
                     "all shards are at one revision",
@@ -185,10 +157,7 @@ final class ShardsWorkload implements Workload {
                                         || voters.values().stream().anyMatch(nodes -> nodes.size() > 3),
                                 "none was"))));
         workloads.forEach(each -> findings.addAll(each.verify(truth)));
-        call(
-                first,
-                spaces -> spaces.deleteSpace(
-                        DeleteSpaceRequest.newBuilder().setName(space).build()));
+        WholeSpace.delete(first, space);
         return findings;
     }
 

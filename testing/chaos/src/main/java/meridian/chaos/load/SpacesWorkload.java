@@ -1,6 +1,6 @@
 package meridian.chaos.load;
 
-import io.grpc.StatusRuntimeException;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,10 +14,10 @@ import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.chaos.base.Threads;
 import meridian.chaos.load.Workload.Count;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.SetHomeRequest;
-import meridian.protocol.SetReadLeasesRequest;
-import meridian.protocol.SpacesGrpc;
+import meridian.command.ApiClient;
+import meridian.command.Failure;
+import meridian.server.Json;
+import meridian.spaces.SpaceKind;
 import meridian.testkit.SeededRandomness;
 
 /**
@@ -91,20 +91,22 @@ public final class SpacesWorkload implements Workload {
 
     /** Not during {@link #awaitReplicas}, which waits for the leaders to be at home. */
     private synchronized void move(SeededRandomness random) {
-        try (StoreClient client = new StoreClient(random.pick(stage.endpoints()))) {
-            var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(MOVE_INTERVAL);
+        ApiClient api = random.pick(stage.endpoints()).api();
+        try {
             if (readLeases) {
-                spaces.setReadLeases(SetReadLeasesRequest.newBuilder()
-                        .setName(random.pick(parts).space)
-                        .setEnabled(random.chance(SHARE_WITH_LEASES))
-                        .build());
+                String path = "spaces/" + random.pick(parts).space;
+                JsonNode space = api.send("GET", path, Json.object(), Map.of(), MOVE_INTERVAL);
+                api.send(
+                        "PUT",
+                        path,
+                        space.withObjectProperty("spec").put("read-leases", random.chance(SHARE_WITH_LEASES)),
+                        Map.of("If-Match", space.path("version").asText()),
+                        MOVE_INTERVAL);
             }
-            spaces.setHome(SetHomeRequest.newBuilder()
-                    .setName(random.pick(parts).space)
-                    .setHome(random.pick(REGIONS))
-                    .build());
+            SpaceKind.MOVE.send(
+                    api, new SpaceKind.Move(random.pick(parts).space, random.pick(REGIONS), null), MOVE_INTERVAL);
             moves.incrementAndGet();
-        } catch (StatusRuntimeException _) {
+        } catch (Failure _) {
             // The node or the region is down.
         }
     }
@@ -136,12 +138,8 @@ public final class SpacesWorkload implements Workload {
     public synchronized void awaitReplicas() {
         HOMES.forEach(home -> new WholeSpace(
                         stage.endpoints(),
-                        CreateSpaceRequest.newBuilder()
-                                .setName(space(home))
-                                .setHome(home)
-                                .setSurvive("region")
-                                .setReadLeases(readLeases)
-                                .build())
+                        space(home),
+                        Map.of("home", home, "survive", "region", "read-leases", readLeases))
                 .await());
     }
 

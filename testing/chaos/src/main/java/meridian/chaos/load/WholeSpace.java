@@ -1,77 +1,78 @@
 package meridian.chaos.load;
 
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.DeleteSpaceRequest;
-import meridian.protocol.ReplicaStatus;
-import meridian.protocol.SpaceStatus;
-import meridian.protocol.SpacesGrpc;
-import meridian.protocol.SurveyRequest;
+import java.util.Map;
+import meridian.command.ApiCall;
+import meridian.command.Failure;
+import meridian.server.Json;
+import meridian.spaces.GroupStatus;
+import meridian.spaces.SpaceKind;
+import meridian.spaces.SpaceStatus;
+import meridian.spaces.Survey;
 import meridian.testkit.Await;
 
-/** Creates a space, and waits until it can tolerate the next fault. */
-public record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
+/**
+ * Creates a space, and waits until it can tolerate the next fault.
+ *
+ * @param spec its keys in the administration API
+ */
+public record WholeSpace(List<Endpoint> endpoints, String name, Map<String, Object> spec) {
     private static final Duration READY_MAX = Duration.ofMinutes(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     public void await() {
-        try (StoreClient client = new StoreClient(endpoints.getFirst())) {
-            Await.until("space " + wanted.getName() + " is as it was asked for", READY_MAX, () -> isWhole(client));
-        }
+        Await.until("space " + name + " is as it was asked for", READY_MAX, this::isWhole);
+    }
+
+    static Survey survey(Endpoint node) {
+        return SpaceKind.SURVEY.send(node.api(), new ApiCall.None(), TIMEOUT);
+    }
+
+    static void delete(Endpoint node, String space) {
+        node.api().send("DELETE", "spaces/" + space, Json.object(), Map.of(), TIMEOUT);
     }
 
     /** Deletes the spaces that workloads have created, whose replicas use CPU time even when idle. */
     public static void deleteAll(Endpoint node) {
-        try (StoreClient client = new StoreClient(node)) {
-            Await.until("the workloads' spaces are deleted", READY_MAX, () -> deleteAll(client));
-        }
-    }
-
-    private static boolean deleteAll(StoreClient client) {
-        var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
-        try {
-            spaces.survey(SurveyRequest.getDefaultInstance()).getSpacesList().stream()
-                    .skip(1) // the default space
-                    .map(SpaceStatus::getName)
-                    .filter(name -> !name.startsWith("meridian-"))
-                    .forEach(name -> spaces.deleteSpace(
-                            DeleteSpaceRequest.newBuilder().setName(name).build()));
-            return true;
-        } catch (StatusRuntimeException _) {
-            return false;
-        }
-    }
-
-    private boolean isWhole(StoreClient client) {
-        var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
-        try {
-            List<SpaceStatus> known =
-                    spaces.survey(SurveyRequest.getDefaultInstance()).getSpacesList();
-            Optional<SpaceStatus> found = known.stream()
-                    .filter(each -> each.getName().equals(wanted.getName()))
-                    .findFirst();
-            if (found.isEmpty()
-                    && known.getFirst().getReplicasList().stream()
-                            .noneMatch(each -> each.getRegion().isEmpty())) {
-                spaces.createSpace(wanted);
+        Await.until("the workloads' spaces are deleted", READY_MAX, () -> {
+            try {
+                survey(node).spaces().stream()
+                        .map(SpaceStatus::name)
+                        .filter(name -> SpaceKind.KIND.nameProblem(name).isEmpty())
+                        .forEach(name -> delete(node, name));
+                return true;
+            } catch (Failure _) {
+                return false;
             }
-            return found.filter(this::isWhole).isPresent();
-        } catch (StatusRuntimeException _) {
+        });
+    }
+
+    private boolean isWhole() {
+        try {
+            Survey survey = survey(endpoints.getFirst());
+            if (survey.space(name).isEmpty()
+                    && survey.spaces()
+                            .getFirst()
+                            .group()
+                            .nodes(each -> each.region().isEmpty())
+                            .isEmpty()) {
+                endpoints
+                        .getFirst()
+                        .api()
+                        .send("PUT", "spaces/" + name, Json.tree(spec), Map.of("If-None-Match", "*"), TIMEOUT);
+            }
+            return survey.space(name).filter(this::isWhole).isPresent();
+        } catch (Failure _) {
             return false;
         }
     }
 
     private boolean isWhole(SpaceStatus space) {
-        List<ReplicaStatus> replicas = space.getReplicasList();
-        return space.getCanLoseCount() == 3
-                && (space.getCopies() > 0 || replicas.size() == endpoints.size())
-                && replicas.stream().allMatch(ReplicaStatus::getReady)
-                && (wanted.getHome().isEmpty()
-                        || replicas.stream()
-                                .anyMatch(each -> each.getNode().equals(space.getLeader())
-                                        && each.getRegion().equals(space.getHome())));
+        GroupStatus group = space.group();
+        return group.canLose().size() == 3
+                && (!space.shards().isEmpty() || group.replicas().size() == endpoints.size())
+                && group.replicas().stream().allMatch(GroupStatus.Replica::ready)
+                && (!spec.containsKey("home") || group.ledFromHome());
     }
 }

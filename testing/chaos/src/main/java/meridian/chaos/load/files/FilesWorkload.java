@@ -22,9 +22,7 @@ import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
 import meridian.command.Failure;
-import meridian.protocol.AccessGrpc;
-import meridian.protocol.CreateSpaceRequest;
-import meridian.protocol.CreateTokenRequest;
+import meridian.component.api.TokenApi;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
@@ -81,9 +79,9 @@ public final class FilesWorkload implements Workload {
                             .setName(user)
                             .setPassword(user)
                             .build());
-            key = AccessKey.of(AccessGrpc.newBlockingStub(client.asOwner(node))
-                    .createToken(CreateTokenRequest.newBuilder().setUser(user).build())
-                    .getSecret());
+            key = AccessKey.of(TokenApi.CREATE
+                    .send(node.api(), new TokenApi.NewToken(user, "", 0L), READY_MAX)
+                    .secret());
             return true;
         }
     }
@@ -100,12 +98,7 @@ public final class FilesWorkload implements Workload {
 
     @Override
     public void awaitReplicas() {
-        new WholeSpace(
-                        stage.endpoints(),
-                        CreateSpaceRequest.newBuilder()
-                                .setName("meridian-files")
-                                .build())
-                .await();
+        new WholeSpace(stage.endpoints(), "meridian-files", Map.of()).await();
         until(
                 "all chunks are fully replicated",
                 s3 ->

@@ -1,4 +1,4 @@
-package meridian.console.data;
+package meridian.node.access;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -4,40 +4,33 @@ import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.access.Permission;
 import meridian.component.Topics;
-import meridian.server.AdminRequest;
-import meridian.server.AdminResponse;
-import meridian.server.Json;
+import meridian.component.api.Request;
+import org.jspecify.annotations.Nullable;
 
-/** The console's view of a topic's newest messages, and of those that follow. */
-record MessagesPage(Topics topics) {
+/** Serves {@link TopicKind#MESSAGES}. */
+record NewestMessages(Topics topics) {
     private static final int SHOWN = 100;
     private static final int SEARCHED = 100_000;
     private static final int LENGTH_MAX = 8 << 10;
     private static final int READS_MAX = 16;
 
-    /**
-     * Cursors have one offset per partition.
-     *
-     * @param older for the parameter {@code before}; empty at the beginning of the topic
-     * @param newer for the parameter {@code after}
-     * @param incomplete whether messages between the two are missing
-     */
-    private record Response(List<Topics.Message> messages, String older, String newer, boolean incomplete) {}
-
-    AdminResponse respond(String topic, AdminRequest request) {
-        String search = request.parameter("search").orElse("");
+    TopicKind.Messages read(Request request, TopicKind.Search wanted) {
+        String topic = wanted.name();
+        request.require(TopicKind.KIND.permission(), Permission.Action.READ, topic);
+        String search = Objects.requireNonNullElse(wanted.search(), "");
         Map<Integer, Topics.Range> all = new TreeMap<>(topics.ranges(topic, 0));
         Map<Integer, Topics.Range> window = new TreeMap<>();
         all.forEach((partition, range) -> {
-            long end = offset(request, "before", partition, range).orElse(range.end());
-            long oldest = offset(request, "after", partition, range).orElse(range.start());
+            long end = offset(wanted.before(), partition, range).orElse(range.end());
+            long oldest = offset(wanted.after(), partition, range).orElse(range.start());
             window.put(
                     partition,
                     new Topics.Range(Math.max(oldest, end - (search.isEmpty() ? SHOWN : SEARCHED / all.size())), end));
@@ -70,22 +63,21 @@ record MessagesPage(Topics topics) {
         }
 
         String older = cursor(starts.values().stream());
-        return AdminResponse.json(
-                AdminResponse.OK,
-                Json.tree(new Response(
-                        kept.values().stream()
-                                .flatMap(Deque::stream)
-                                .sorted(Comparator.comparingLong(Topics.Message::timestamp)
-                                        .thenComparingLong(Topics.Message::offset)
-                                        .reversed())
-                                .toList(),
-                        older.equals(cursor(all.values().stream().map(Topics.Range::start))) ? "" : older,
-                        cursor(window.values().stream().map(Topics.Range::end)),
-                        remaining.values().stream().anyMatch(range -> range.start() < range.end()))));
+        return new TopicKind.Messages(
+                kept.values().stream()
+                        .flatMap(Deque::stream)
+                        .sorted(Comparator.comparingLong(Topics.Message::timestamp)
+                                .thenComparingLong(Topics.Message::offset)
+                                .reversed())
+                        .toList(),
+                older.equals(cursor(all.values().stream().map(Topics.Range::start))) ? "" : older,
+                cursor(window.values().stream().map(Topics.Range::end)),
+                remaining.values().stream().anyMatch(range -> range.start() < range.end()));
     }
 
-    private static Optional<Long> offset(AdminRequest request, String cursor, int partition, Topics.Range range) {
-        return request.parameter(cursor)
+    private static Optional<Long> offset(@Nullable String cursor, int partition, Topics.Range range) {
+        return Optional.ofNullable(cursor)
+                .filter(text -> !text.isEmpty())
                 .flatMap(text -> Stream.of(text.split(",")).skip(partition).findFirst())
                 .map(text -> Math.clamp(Long.parseLong(text), range.start(), range.end()));
     }

@@ -10,12 +10,13 @@ import meridian.component.Component;
 import meridian.component.ResourceKinds;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
+import meridian.component.api.ResourceKind.NoStatus;
 import meridian.paxos.Content;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
 /** The section {@code role} of an application file: the grants of the application's role. */
-final class RoleKind extends ResourceKind<RoleKind.Spec, ResourceKind.NoStatus> {
+final class AccountKind extends ResourceKind<AccountKind.Spec, ResourceKind.NoStatus> {
     private static final Pattern GRANT = Pattern.compile("(read|write|readwrite|admin) (?!keys )(\\S+) (\\S+)");
 
     private final ResourceKinds kinds;
@@ -25,7 +26,7 @@ final class RoleKind extends ResourceKind<RoleKind.Spec, ResourceKind.NoStatus> 
     record Spec(List<String> grants) {}
 
     /** @param implied the grants for the application's resources */
-    RoleKind(List<Component<?>> components, List<String> implied) {
+    AccountKind(List<Component<?>> components, List<String> implied) {
         super("role", "role", "", NoStatus.class);
         this.kinds = ResourceKinds.of(components.stream());
         this.implied = implied;
