@@ -99,7 +99,7 @@ async function deploy() {
   const file = `${folder}.app`;
   writeFileSync(
     file,
-    readFileSync(SHOP_FILE, "utf8").replaceAll("process: {", `$& env: ${JSON.stringify(certificate)},`),
+    readFileSync(SHOP_FILE, "utf8").replaceAll("process: {", `$& env: ${JSON.stringify(certificate)}, sandbox: {read: ${JSON.stringify(Object.values(certificate))}},`),
   );
   await cluster.deploy(file);
 }

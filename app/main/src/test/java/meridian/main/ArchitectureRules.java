@@ -300,8 +300,9 @@ final class ArchitectureRules {
             onlyIn("meridian.server", "io.micrometer.prometheusmetrics..");
 
     /** A bug in a native call crashes the process. Off-heap memory is not covered by this rule. */
-    static final ArchRule ONLY_TIME_CALLS_THE_KERNEL = noClasses()
-            .that(resideInAPackage("meridian..").and(not(resideInAPackage("meridian.time.."))))
+    static final ArchRule ONLY_TIME_AND_THE_SANDBOX_CALL_THE_KERNEL = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(resideInAnyPackage("meridian.time..", "meridian.server.sandbox"))))
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Linker.class);
@@ -337,7 +338,7 @@ final class ArchitectureRules {
     /**
      * Files are accessed through the Disk port, so that tests can inject faults. Exempt besides its implementation: the
      * data folder lock, which belongs to the process and not to the data; the port owner lookup, which reads kernel
-     * files; the TLS file check at startup; and process launching.
+     * files; the TLS file check at startup; and process launching, with its sandbox.
      */
     static final ArchRule THE_DISK_IS_REACHED_THROUGH_ITS_PORT = noClasses()
             .that(resideInAPackage("meridian..")
@@ -346,7 +347,8 @@ final class ArchitectureRules {
                             "meridian.node.FolderLock",
                             "meridian.server.PortOwner",
                             "meridian.net.Tls",
-                            "meridian.cli.local.NodeLauncher"))))
+                            "meridian.cli.local.NodeLauncher")))
+                    .and(not(resideInAPackage("meridian.server.sandbox"))))
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(

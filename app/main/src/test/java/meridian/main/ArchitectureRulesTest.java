@@ -68,7 +68,7 @@ class ArchitectureRulesTest {
                         RuleViolations.ChoosesMetrics.class),
                 rule(
                         "only time calls the kernel",
-                        ArchitectureRules.ONLY_TIME_CALLS_THE_KERNEL,
+                        ArchitectureRules.ONLY_TIME_AND_THE_SANDBOX_CALL_THE_KERNEL,
                         RuleViolations.CallsTheKernel.class),
                 rule(
                         "only one class reads the clock",

@@ -59,6 +59,7 @@ import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.sandbox.SandboxConfig;
 import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
 import meridian.store.StoreConfig;
@@ -85,7 +86,8 @@ class NodeConfigTest {
                         Duration.ofSeconds(10),
                         0,
                         2L << 30,
-                        false));
+                        false,
+                        SandboxConfig.DEFAULT));
         assertThat(config.cluster())
                 .isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Optional.empty(), Duration.ofSeconds(10)));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
@@ -98,7 +100,7 @@ class NodeConfigTest {
     @Test
     void every_key_maps_to_its_setting() {
         String yaml = """
-                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB, allow-insecure: true}
+                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB, allow-insecure: true, sandbox: required, child-memory-max: 7GiB}
                 cluster:
                   name: orders
                   dead-after: 17s
@@ -257,7 +259,7 @@ class NodeConfigTest {
                   connections-max: 61
                   blocking-queries-max: 62
                   buffers: 6MiB
-                  checks: {scripts: true, authorities: u.pem, concurrent-max: 63}
+                  checks: {scripts: true, authorities: u.pem, concurrent-max: 63, read: [/opt/checks]}
                   dns:
                     domain: corp
                     ttl: 5s
@@ -292,7 +294,7 @@ class NodeConfigTest {
                 postgres:
                   {startup: never, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    binaries: [/opt/pg], user: pg, databases-max: 1, connections-max: 2, lag-max: 3s, failover-timeout: 4s,
-                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s}
+                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s, outbound-ports: [8]}
                 zookeeper:
                   {startup: always, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    memory: 1MiB, connections-max: 2, replace-after: 3s}
@@ -331,7 +333,8 @@ class NodeConfigTest {
                                 Duration.ofSeconds(20),
                                 3,
                                 5L << 30,
-                                true),
+                                true,
+                                new SandboxConfig(SandboxConfig.Mode.REQUIRED, 7L << 30)),
                         new NodeConfig.Cluster(
                                 "orders",
                                 List.of(member(2), member(3)),
@@ -507,7 +510,8 @@ class NodeConfigTest {
                                         Duration.ofSeconds(4),
                                         Duration.ofSeconds(5),
                                         Duration.ofSeconds(6),
-                                        Duration.ofSeconds(7)),
+                                        Duration.ofSeconds(7),
+                                        List.of(8)),
                                 new ZooKeeperConfig(
                                         Startup.ALWAYS,
                                         new PortConfig(Address.parse("10.0.0.2:2181"), tls("g.pem", "h.pem", "i.pem")),
@@ -598,7 +602,7 @@ class NodeConfigTest {
                 5 << 20,
                 false,
                 new HttpConfig(61, 62, 6 << 20),
-                new CheckConfig(true, Optional.of(FOLDER.resolve("u.pem")), 63),
+                new CheckConfig(true, Optional.of(FOLDER.resolve("u.pem")), 63, List.of(Path.of("/opt/checks"))),
                 new DnsConfig(
                         "corp",
                         Duration.ofSeconds(5),

@@ -12,6 +12,7 @@ import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
 import meridian.server.Watchdog;
+import meridian.server.sandbox.Sandboxes;
 import meridian.store.GroupControl;
 import meridian.store.Store;
 
@@ -44,6 +45,9 @@ public interface NodeContext {
 
     /** Returns the encryption for all data that the component writes to the disk. It is the same on all nodes, and never changes. */
     Encryption encryption();
+
+    /** Returns what starts all child processes. */
+    Sandboxes sandboxes();
 
     PendingRestore restore();
 

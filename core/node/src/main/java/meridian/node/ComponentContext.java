@@ -29,6 +29,7 @@ import meridian.net.NettyTransport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
 import meridian.server.Watchdog;
+import meridian.server.sandbox.Sandboxes;
 import meridian.store.GroupControl;
 
 /** The {@link NodeContext} of one component. Only its name, jobs and listeners are its own. */
@@ -46,6 +47,7 @@ record ComponentContext(
         Watchdog watchdog,
         DiskAlarm diskAlarm,
         Encryption encryption,
+        Sandboxes sandboxes,
         PendingRestore restore,
         ComponentServices services,
         BiConsumer<String, Throwable> fatal,

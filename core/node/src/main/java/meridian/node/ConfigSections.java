@@ -17,6 +17,7 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 import meridian.server.encryption.EncryptionConfig;
+import meridian.server.sandbox.SandboxConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 
@@ -111,7 +112,8 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "allow-insecure",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Allows all ports except `peer.listen` beyond loopback without TLS: traffic can be intercepted, and while access control is off every client has full access. The log and `meridian status` warn about it. For containers in development, fully trusted networks, or behind an authenticating proxy."));
+                        "Allows all ports except `peer.listen` beyond loopback without TLS: traffic can be intercepted, and while access control is off every client has full access. The log and `meridian status` warn about it. For containers in development, fully trusted networks, or behind an authenticating proxy."),
+                SandboxConfig.read(fields));
     }
 
     private static NodeConfig.Cluster readCluster(Fields fields) {

@@ -63,6 +63,7 @@ import meridian.server.Refusal;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
 import meridian.server.Watchdog;
+import meridian.server.sandbox.Sandboxes;
 import meridian.store.ReplicatedStore;
 import meridian.store.log.FeatureLevel;
 import meridian.store.rocks.DamagedData;
@@ -128,7 +129,7 @@ public final class Node implements AutoCloseable {
     }
 
     /** Starts the parts that need no store. */
-    private JobScheduler openRuntime(DataFolder folder) throws InterruptedException {
+    private JobScheduler openRuntime(DataFolder folder, Optional<Path> file) throws InterruptedException {
         int threads = config.node().eventLoops() == 0
                 ? Math.max(EVENT_LOOPS_MIN, Runtime.getRuntime().availableProcessors())
                 : config.node().eventLoops();
@@ -167,6 +168,8 @@ public final class Node implements AutoCloseable {
                 settings.raft().self().peer().host());
         PendingRestore restore = new PendingRestore(ports.disk(), config.node().data());
         ComponentServices services = new ComponentServices();
+        Sandboxes sandboxes = keep(new Sandboxes(
+                config.node().sandbox(), config.node().data().resolve("sandbox"), config.privatePaths(file)));
         newContext = name -> new ComponentContext(
                 name,
                 new Jobs(name, scheduler, () -> context().store().group()),
@@ -181,6 +184,7 @@ public final class Node implements AutoCloseable {
                 watchdog,
                 diskAlarm,
                 folder.encryption(),
+                sandboxes,
                 restore,
                 services,
                 fatal,
@@ -190,7 +194,7 @@ public final class Node implements AutoCloseable {
 
     private void open(DataFolder folder, Optional<Path> file) throws InterruptedException {
         long started = ports.ticker().nanos();
-        JobScheduler scheduler = openRuntime(folder);
+        JobScheduler scheduler = openRuntime(folder, file);
         NodeContext context = context();
         NettyTransport transport = context.links();
         Metrics metrics = context.metrics();
@@ -227,6 +231,7 @@ public final class Node implements AutoCloseable {
                 this::statuses,
                 () -> running.values(),
                 () -> survey.thenCompose(ImpactSurvey::faultTolerance),
+                context.sandboxes(),
                 ports.disk());
         replicated.complete(new ComponentContext.Replicated(
                 cluster,

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.access.AccessConfig;
 import meridian.access.AuditConfig;
 import meridian.base.Address;
@@ -21,10 +22,12 @@ import meridian.component.Component;
 import meridian.net.LinkLimits;
 import meridian.raft.RaftConfig;
 import meridian.server.PortConfig;
+import meridian.server.TlsFiles;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.encryption.EncryptionConfig;
+import meridian.server.sandbox.SandboxConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 
@@ -129,6 +132,25 @@ public record NodeConfig(
                 .toList();
     }
 
+    /** Returns what a child process must not read, even if it may read a folder above. */
+    List<Path> privatePaths(Optional<Path> file) {
+        return Stream.of(
+                        Stream.of(node.data()),
+                        file.stream(),
+                        file.map(each -> each.toAbsolutePath().getParent()).stream(),
+                        peer.secretFile().stream(),
+                        Stream.concat(
+                                        Stream.of(peer.port()),
+                                        components.stream().flatMap(each -> each.port().stream()))
+                                .flatMap(port -> port.tls().stream())
+                                .map(TlsFiles::key),
+                        encryption.stream()
+                                .flatMap(keys ->
+                                        Stream.concat(keys.masterKeys().file().stream(), Stream.of(keys.keyring()))))
+                .flatMap(each -> each)
+                .toList();
+    }
+
     /** This node's identity. */
     public record Self(
             NodeId id,
@@ -138,7 +160,8 @@ public record NodeConfig(
             Duration stopTimeout,
             int eventLoops,
             long diskReserve,
-            boolean allowInsecure) {}
+            boolean allowInsecure,
+            SandboxConfig sandbox) {}
 
     /** @param members the initial members of a new cluster; empty for this node alone */
     public record Cluster(

@@ -28,6 +28,7 @@ import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.sandbox.Sandboxes;
 import meridian.store.Store;
 import meridian.store.log.FeatureLevel;
 
@@ -42,6 +43,7 @@ record StatusPage(
         Supplier<Map<String, ComponentStatus>> currentStatuses,
         Supplier<Collection<RunningComponent>> running,
         FaultTolerance.Survey survey,
+        Sandboxes sandboxes,
         Disk disk)
         implements NodeReport {
     private static final double NANOS_PER_MILLI = 1e6;
@@ -122,6 +124,7 @@ record StatusPage(
                 .filter(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)
                 .forEach(alarm -> corrupt.add(alarm.node().toString()));
         config.openPorts().forEach(page.putArray("openPorts")::add);
+        sandboxes.gaps().forEach(page.putArray("sandboxGaps")::add);
         certificate
                 .get()
                 .ifPresent(known -> page.putObject("certificate")

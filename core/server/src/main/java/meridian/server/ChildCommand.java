@@ -35,10 +35,11 @@ public final class ChildCommand {
 
     /**
      * Returns a command for a program that we do not know. A parent-death signal would not reach its children, so its whole process
-     * group gets SIGTERM and then SIGKILL when it has exited or the node has died. It cannot use standard input or output.
+     * group gets SIGTERM and then SIGKILL when it has exited or the node has died. It cannot use standard input or output, and needs a
+     * sandbox, which makes it the leader of a group.
      */
-    public static List<String> inOwnGroup(Optional<String> user, List<String> command) {
-        return join(List.of("setsid", "sh", "-c", WATCH_INPUT, "sh"), asUser(user, List.of(), command));
+    public static List<String> stoppingItsGroup(Optional<String> user, List<String> command) {
+        return join(List.of("sh", "-c", WATCH_INPUT, "sh"), asUser(user, List.of(), command));
     }
 
     /** Returns whether {@link #signalled} works on this machine. The {@code setpriv} of BusyBox lacks the option. */

@@ -1,12 +1,18 @@
 package meridian.server;
 
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import meridian.server.sandbox.Sandbox;
 
 /** A JVM on the node's class path, which talks to the node by {@link PipeRpc}. */
 public final class ChildJvm {
+    /** A server may have two threads for each connection. */
+    public static final int TASKS_MAX = 10_000;
+
     private static final long DIRECT_BYTES_MAX = 256 << 20;
 
     /** Classes, compiled code, stacks and the buffers of native compression libraries. */
@@ -24,6 +30,28 @@ public final class ChildJvm {
             "-XX:InlineSmallCode=");
 
     private ChildJvm() {}
+
+    /** Also lets the sandbox read Java and the node's libraries, and gives it a temporary folder. */
+    public static List<String> command(Sandbox sandbox, long heapBytes, List<String> options, Class<?> main) {
+        Stream.of("java.home", "java.class.path", "meridian.build")
+                .flatMap(property -> Stream.of(System.getProperty(property, "").split(File.pathSeparator)))
+                .filter(path -> !path.isEmpty())
+                .map(Path::of)
+                .forEach(sandbox::read);
+        return command(
+                heapBytes,
+                Stream.concat(inFolder(sandbox.temporaryFolder()).stream(), options.stream())
+                        .toList(),
+                main);
+    }
+
+    /** Returns the options that keep a JVM from writing elsewhere. */
+    public static List<String> inFolder(Path temporary) {
+        return List.of(
+                "-Djava.io.tmpdir=" + temporary,
+                "-Duser.home=" + temporary,
+                "-XX:ErrorFile=" + temporary.resolve("crash.log"));
+    }
 
     public static List<String> command(long heapBytes, List<String> options, Class<?> main) {
         List<String> command = new ArrayList<>(List.of(

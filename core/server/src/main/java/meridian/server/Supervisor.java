@@ -2,9 +2,7 @@ package meridian.server;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,12 +12,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Backoff;
 import meridian.base.Environment;
+import meridian.server.sandbox.Child;
+import meridian.server.sandbox.Sandbox;
+import meridian.server.sandbox.Sandboxes;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a program as a child process, and restarts it with back-off when it exits, stops responding or exceeds its memory limit.
+ * Runs a program as a child process in a sandbox, and restarts it with back-off when it exits, stops responding or exceeds its memory limit.
  * Its standard error goes to the node's log. Where util-linux is installed the kernel kills it when the node dies; elsewhere it has to exit at the
  * end of its standard input.
  */
@@ -45,6 +46,7 @@ public final class Supervisor implements AutoCloseable {
     private final Settings settings;
     private final Program program;
     private final Environment ports;
+    private final Sandboxes sandboxes;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Status status = new Status(State.STARTING);
@@ -55,15 +57,15 @@ public final class Supervisor implements AutoCloseable {
 
     /**
      * @param name for the log and the threads
-     * @param memoryBytesMax of resident memory, without mapped files
+     * @param memoryBytesMax see {@link Sandbox#memory}
      * @param pollInterval also the shortest delay before a restart
      */
     public record Settings(String name, long memoryBytesMax, Duration pollInterval) {}
 
     /** The program to supervise. The supervisor's thread calls it, and is interrupted when the supervisor is closed. */
     public interface Program {
-        /** Returns the command line for the next start. It may wait until the program can be started. */
-        List<String> command() throws InterruptedException;
+        /** Returns the command line for the next start, and declares what it may access. It may wait until the program can be started. */
+        List<String> command(Sandbox sandbox) throws InterruptedException;
 
         /** A program that overrides this must use {@link ChildCommand} itself. */
         default ProcessBuilder builder(List<String> command) throws InterruptedException {
@@ -137,16 +139,17 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    private Supervisor(Settings settings, Program program, Environment ports) {
+    private Supervisor(Settings settings, Program program, Environment ports, Sandboxes sandboxes) {
         this.settings = settings;
         this.program = program;
         this.ports = ports;
+        this.sandboxes = sandboxes;
         // The kernel sends the parent-death signal when the thread that started the process ends.
         this.thread = Tasks.platformService(settings.name, this::run);
     }
 
-    public static Supervisor start(Settings settings, Program program, Environment ports) {
-        Supervisor supervisor = new Supervisor(settings, program, ports);
+    public static Supervisor start(Settings settings, Program program, Environment ports, Sandboxes sandboxes) {
+        Supervisor supervisor = new Supervisor(settings, program, ports, sandboxes);
         supervisor.thread.start();
         return supervisor;
     }
@@ -195,13 +198,17 @@ public final class Supervisor implements AutoCloseable {
 
     private Exit runOnce() throws InterruptedException {
         try {
-            Process process = launch(program.command());
+            Child child = launch();
+            Process process = child.process();
             try (Instance instance = program.awaitReady(process)) {
-                return monitor(process, instance);
+                Exit exit = monitor(process, instance);
+                return violationOf(child).orElse(exit);
             } catch (ExecutionException e) {
                 Exit.Reason reason =
                         process.waitFor(Duration.ofMillis(LAST_LINES_MILLIS)) ? reasonOf(process) : Exit.Reason.ABORTED;
-                return withLastLogLine(reason, Tasks.messageOf(e));
+                return violationOf(child).orElseGet(() -> withLastLogLine(reason, Tasks.messageOf(e)));
+            } catch (RuntimeException e) {
+                return violationOf(child).orElseThrow(() -> e);
             } finally {
                 // Unlike the process, its handle leaves the streams open.
                 process.toHandle().destroyForcibly();
@@ -223,13 +230,28 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    private Process launch(List<String> command) throws IOException, InterruptedException {
-        Process process = program.builder(command).start();
+    private static Optional<Exit> violationOf(Child child) {
+        return child.violation()
+                .map(found -> new Exit(
+                        found.ofMemory() ? Exit.Reason.MEMORY_LIMIT : Exit.Reason.ABORTED, found.message(), ""));
+    }
+
+    private Child launch() throws IOException, InterruptedException {
+        Sandbox sandbox = sandboxes.create(settings.name).memory(settings.memoryBytesMax);
+        ProcessBuilder builder;
+        try {
+            builder = program.builder(program.command(sandbox));
+        } catch (InterruptedException | RuntimeException e) {
+            sandbox.discard();
+            throw e;
+        }
+        Child child = sandbox.start(builder);
+        Process process = child.process();
         lastLogLine = "";
         logEnded = Tasks.run(() -> copyLog(process), Tasks.onPlatformThread(settings.name + "-log"))
                 .handle((_, _) -> true);
         LOG.info("Started process {}: pid={}", settings.name, process.pid());
-        return process;
+        return child;
     }
 
     private void copyLog(Process process) {
@@ -290,12 +312,6 @@ public final class Supervisor implements AutoCloseable {
             if (silent == KILL_POLLS) {
                 return new Exit(Exit.Reason.UNRESPONSIVE, "its process did not respond and was killed", "");
             }
-            if (residentBytes(process) > settings.memoryBytesMax) {
-                return new Exit(
-                        Exit.Reason.MEMORY_LIMIT,
-                        "its process exceeded " + (settings.memoryBytesMax >> 20) + " MiB of memory and was killed",
-                        "");
-            }
         }
         return withLastLogLine(reasonOf(process), "its process exited with code " + process.exitValue());
     }
@@ -307,20 +323,6 @@ public final class Supervisor implements AutoCloseable {
     private Exit withLastLogLine(Exit.Reason reason, String message) {
         awaitLastLines();
         return new Exit(reason, message, lastLogLine);
-    }
-
-    /** Zero if the kernel does not report it. */
-    private long residentBytes(Process process) {
-        try {
-            byte[] text = ports.disk().read(Path.of("/proc", Long.toString(process.pid()), "status"));
-            return new String(text, StandardCharsets.US_ASCII)
-                    .lines()
-                    .filter(line -> line.startsWith("RssAnon:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                    .sum();
-        } catch (UncheckedIOException _) {
-            return 0;
-        }
     }
 
     @Override

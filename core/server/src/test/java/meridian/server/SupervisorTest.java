@@ -11,6 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import meridian.base.Environment;
 import meridian.server.Supervisor.State;
+import meridian.server.sandbox.Sandbox;
+import meridian.server.sandbox.SandboxConfig;
+import meridian.server.sandbox.Sandboxes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,7 +28,7 @@ class SupervisorTest {
                 new Supervisor.Settings("child", memoryBytesMax, Duration.ofMillis(20)),
                 new Supervisor.Program() {
                     @Override
-                    public List<String> command() {
+                    public List<String> command(Sandbox sandbox) {
                         return List.of("sh", "-c", script);
                     }
 
@@ -43,7 +46,8 @@ class SupervisorTest {
                         };
                     }
                 },
-                Environment.ofMachine());
+                Environment.ofMachine(),
+                new Sandboxes(SandboxConfig.DEFAULT, Path.of("target/sandbox"), List.of()));
     }
 
     private static void await(Supervisor supervisor, Predicate<Supervisor.Status> condition) {
@@ -81,7 +85,7 @@ class SupervisorTest {
     void a_process_above_its_memory_limit_is_killed() throws InterruptedException {
         try (Supervisor supervisor = supervise("text=$(head -c 4000000 /dev/zero | tr '\\0' x); read line", 2 << 20)) {
             started.take().waitFor();
-            await(supervisor, status -> status.error().contains("exceeded 2 MiB"));
+            await(supervisor, status -> status.error().matches("out of memory.*exceeded 2 MiB.*"));
         }
     }
 

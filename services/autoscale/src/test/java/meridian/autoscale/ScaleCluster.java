@@ -75,14 +75,16 @@ final class ScaleCluster implements AutoCloseable {
         return CompletableFuture.supplyAsync(() -> Http.post(port, "/" + millis, "body"), Thread::startVirtualThread);
     }
 
-    /** The key {@code command}. */
+    /** The keys {@code command} and {@code sandbox}. */
     static String java(Class<?> main, String arguments) {
-        return "command: ['%s/bin/java', -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, '%s', %s, %s]"
+        return "command: ['%s/bin/java', -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, '%s', %s, %s], sandbox: {read: ['%s']}"
                 .formatted(
                         System.getProperty("java.home"),
                         System.getProperty("java.class.path"),
                         main.getName(),
-                        arguments);
+                        arguments,
+                        String.join(
+                                "', '", System.getProperty("java.class.path").split(":")));
     }
 
     static String app(String version) {

@@ -19,6 +19,7 @@ import meridian.pipeline.WorkerApi;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps a worker running for one revision of a deployment, until the pipeline has finished or has failed for good. */
@@ -55,7 +56,8 @@ final class Execution implements Supervisor.Program {
         supervisor.complete(Supervisor.start(
                 new Supervisor.Settings("flow-" + deployed.name(), workers.memoryBytesMax(), POLL_INTERVAL),
                 this,
-                resources.node().environment()));
+                resources.node().environment(),
+                resources.node().sandboxes()));
     }
 
     Deployment deployment() {
@@ -63,7 +65,7 @@ final class Execution implements Supervisor.Program {
     }
 
     @Override
-    public List<String> command() throws InterruptedException {
+    public List<String> command(Sandbox sandbox) throws InterruptedException {
         if (stopping || resources.state().settled(deployed).isPresent()) {
             closed.await();
         }
@@ -79,7 +81,7 @@ final class Execution implements Supervisor.Program {
             launch = next.prepare();
             log.add("Starting attempt " + next.number() + " of version "
                     + deployed.version().number() + " with parallelism " + deployed.parallelism());
-            return workers.command(deployed.name());
+            return workers.command(sandbox, deployed.name());
         } catch (RuntimeException e) {
             fail(next, e);
             throw e;
@@ -225,7 +227,8 @@ final class Execution implements Supervisor.Program {
         Supervisor.Status status = supervisor.join().status();
         return status.exit()
                 .filter(exit -> exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED)
-                .map(exit -> new Supervisor.Exit(exit.reason(), "it exceeded flow.worker-memory", exit.lastLogLine())
+                .map(exit -> new Supervisor.Exit(
+                                exit.reason(), "out of memory: it exceeded flow.worker-memory", exit.lastLogLine())
                         .describe())
                 .orElseGet(status::error);
     }

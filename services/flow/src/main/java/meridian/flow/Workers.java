@@ -18,9 +18,12 @@ import meridian.component.NodeContext;
 import meridian.pipeline.Models;
 import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WorkerPackage;
+import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.sandbox.Child;
+import meridian.server.sandbox.Sandbox;
 
 /** Starts worker processes from their package. */
 final class Workers {
@@ -86,28 +89,31 @@ final class Workers {
         disk.delete(scratch(name));
     }
 
-    List<String> command(String name, String... options) {
+    /** A worker learns the ports of brokers and databases only when it runs. */
+    List<String> command(Sandbox sandbox, String name, String... options) {
         requireInstalled();
+        sandbox.write(scratch(name)).connectAnywhere().memory(memoryBytesMax());
         List<String> all = new ArrayList<>(List.of(
                 "-Xms" + Math.min(heapBytes, 256 << 20),
                 "-Xmx" + heapBytes,
-                heapBytes > SERIAL_HEAP_BYTES_MAX ? "-XX:+UseG1GC" : "-XX:+UseSerialGC",
-                "-Djava.io.tmpdir=" + scratch(name)));
+                heapBytes > SERIAL_HEAP_BYTES_MAX ? "-XX:+UseG1GC" : "-XX:+UseSerialGC"));
+        all.addAll(ChildJvm.inFolder(scratch(name)));
         all.addAll(List.of(options));
         Path cache = installation.home().resolve("worker.aot");
         if (disk.exists(cache)) {
             all.add("-XX:AOTCache=" + cache);
         }
-        return installation.command("class-path", "meridian.worker.WorkerMain", all);
+        return installation.command(sandbox, "class-path", "meridian.worker.WorkerMain", all);
     }
 
     /** Starts a worker for one call, after {@link #prepare}. */
     <Q, R> R call(String name, PipeRpc.Method<Q, R> method, Q request, Consumer<PipeRpc> handlers)
             throws InterruptedException {
         try {
-            Process process = new ProcessBuilder(command(name, "-XX:TieredStopAtLevel=1"))
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            Sandbox sandbox = node.sandboxes().create("flow-" + name);
+            Child child = sandbox.start(new ProcessBuilder(command(sandbox, name, "-XX:TieredStopAtLevel=1"))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD));
+            Process process = child.process();
             try {
                 PipeRpc rpc = PipeRpc.to(process);
                 handlers.accept(rpc);
@@ -116,6 +122,9 @@ final class Workers {
                 if (e.getCause() instanceof InvalidConfigException invalid) {
                     throw invalid;
                 }
+                child.violation().ifPresent(found -> {
+                    throw new Refusal("The worker failed: " + found.message() + ".");
+                });
                 throw new Refusal(
                         process.waitFor(Duration.ofMillis(100))
                                 ? "The worker exited with code " + process.exitValue()
@@ -123,6 +132,7 @@ final class Workers {
                                 : String.valueOf(
                                         Objects.requireNonNull(e.getCause()).getMessage()));
             } finally {
+                child.kill();
                 process.destroyForcibly().onExit().join();
                 clear(name);
             }

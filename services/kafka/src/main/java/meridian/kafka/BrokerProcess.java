@@ -13,6 +13,7 @@ import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
+import meridian.server.sandbox.Sandbox;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,9 +41,10 @@ final class BrokerProcess implements AutoCloseable {
     }
 
     /** With the AOT cache of the node's build, if it has one. */
-    static List<String> command(long heapBytes) {
+    static List<String> command(Sandbox sandbox, long heapBytes) {
         Path cache = Path.of(System.getProperty("meridian.build", ""), AOT_CACHE);
         return ChildJvm.command(
+                sandbox,
                 heapBytes,
                 Machine.disk().exists(cache) ? List.of("-XX:AOTCache=" + cache) : List.of(),
                 BrokerMain.class);

@@ -29,6 +29,9 @@ final class BrokerSettings {
     static final String BROKERS = "BROKERS";
     static final String CONTROLLERS = "CONTROLLERS";
 
+    /** Those for clients, logins, brokers and controllers. */
+    static final int PORTS = 4;
+
     /** The number of client ports; the inter-broker ports follow them. */
     private static final int INTERNAL = 2;
 

@@ -34,7 +34,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class BrokerTraining {
     private static final long HEAP_BYTES = 512 << 20;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final int PORTS = 4;
+
     private static final int FIRST_PORT = 19_092;
     private static final int LAST_PORT = 19_992;
 
@@ -116,7 +116,7 @@ public final class BrokerTraining {
     /** The first of consecutive free ports. */
     private static int freePorts() throws IOException {
         int first = FIRST_PORT;
-        for (int port = first; port < first + PORTS; port++) {
+        for (int port = first; port < first + BrokerSettings.PORTS; port++) {
             try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 // It is free.
             } catch (IOException e) {

@@ -32,11 +32,13 @@ import meridian.kafka.security.ReloadedTls;
 import meridian.net.NettyTransport;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
+import meridian.s3.StorageLocation;
 import meridian.server.ChildJvm;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.TlsFiles;
 import meridian.server.TlsPaths;
+import meridian.server.sandbox.Sandbox;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -56,6 +58,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     private final KafkaComponentConfig config;
     private final NodeContext node;
+    private volatile BrokerFiles files = new BrokerFiles(Optional.empty(), Optional.empty(), Optional.empty());
     private final NodeLocality place;
     private final TransportSecurity transport;
     private final Path folder;
@@ -155,7 +158,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         service.supervisor = Supervisor.start(
                 new Supervisor.Settings("kafka", ChildJvm.memoryBytesMax(config.memory()), POLL_INTERVAL),
                 service,
-                node.environment());
+                node.environment(),
+                node.sandboxes());
         return service;
     }
 
@@ -170,7 +174,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     @Override
-    public List<String> command() throws InterruptedException {
+    public List<String> command(Sandbox sandbox) throws InterruptedException {
         used.await();
         feeds.close();
         BrokerMap brokers = settle();
@@ -179,8 +183,24 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         while (firstUse.isBlocked()) {
             pause(POLL_INTERVAL);
         }
-        return BrokerProcess.command(config.memory());
+        node.environment().disk().createFolders(folder);
+        sandbox.write(folder)
+                .bind(config.port().listen().port(), BrokerSettings.PORTS)
+                .connectAnywhere()
+                .cachingFiles()
+                .tasks(ChildJvm.TASKS_MAX);
+        files = new BrokerFiles(
+                config.port().tls().map(sandbox::copyOf),
+                node.settings().peerTls().map(sandbox::copyOf),
+                config.tieredStorage()
+                        .map(location -> TieredStorage.admit(
+                                location, sandbox, node.environment().disk())));
+        return BrokerProcess.command(sandbox, config.memory());
     }
+
+    /** The files of the configuration, at the paths by which the broker can read them. */
+    private record BrokerFiles(
+            Optional<TlsFiles> clientTls, Optional<TlsFiles> nodeTls, Optional<StorageLocation> tieredStorage) {}
 
     /** Agrees on the broker list with the other nodes. */
     private BrokerMap settle() throws InterruptedException {
@@ -245,19 +265,21 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         // For the node's own Kafka clients.
         ReloadedTls.install(node.environment().disk(), config.port().tls(), nodeTls);
         rack = Rack.of(node.cluster().self(), node.cluster().members());
+        Map<String, String> settings =
+                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, transport, folder);
+        files.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers,
-                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, transport, folder),
+                settings,
                 BrokerSettings.client(brokers.of(place.id()).id(), address(), transport),
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
-                TlsPaths.of(config.port().tls()),
-                TlsPaths.of(nodeTls));
+                TlsPaths.of(files.clientTls),
+                TlsPaths.of(files.nodeTls));
         BrokerProcess started = new BrokerProcess(process, node, feeds);
         launched = started;
         if (!isFormatted(brokers)) {
-            node.environment().disk().createFolders(folder);
             started.format(launch);
         }
         // Recorded before its first vote: an initial member that later loses its folder must not bootstrap the quorum

@@ -9,9 +9,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.s3.RemoteStorage;
 import meridian.s3.StorageLocation;
+import meridian.server.sandbox.Sandbox;
 import org.apache.kafka.server.log.remote.storage.LogSegmentData;
 import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
 import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
@@ -36,9 +38,30 @@ public final class TieredStorage implements RemoteStorageManager {
         settings.put("remote.log.storage.manager.class.name", TieredStorage.class.getName());
         settings.put(PREFIX + "url", location.url());
         settings.put(PREFIX + "region", location.region());
+        return settings;
+    }
+
+    /** Returns the settings that name the location's files. */
+    static Map<String, String> files(StorageLocation location) {
+        Map<String, String> settings = new HashMap<>();
         location.credentials().ifPresent(file -> settings.put(PREFIX + "credentials", file.toString()));
         location.authorities().ifPresent(file -> settings.put(PREFIX + "authorities", file.toString()));
         return settings;
+    }
+
+    /** Lets the broker use the location, and returns it with the paths of the broker's own files. */
+    static StorageLocation admit(StorageLocation location, Sandbox sandbox, Disk disk) {
+        if (location.url().startsWith("/")) {
+            disk.createFolders(Path.of(location.url()));
+            sandbox.write(Path.of(location.url()));
+        } else if (location.credentials().isEmpty()) {
+            sandbox.inherit("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY");
+        }
+        return new StorageLocation(
+                location.url(),
+                location.region(),
+                location.credentials().map(sandbox::copyOf),
+                location.authorities().map(sandbox::copyOf));
     }
 
     @Override

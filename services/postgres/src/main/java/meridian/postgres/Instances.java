@@ -117,7 +117,12 @@ final class Instances implements AutoCloseable {
                     new Instance(
                             this,
                             database,
-                            new DataDirectory(folder(database.id()), installation, config.user(), node.environment())));
+                            new DataDirectory(
+                                    folder(database.id()),
+                                    installation,
+                                    config,
+                                    node.environment(),
+                                    node.sandboxes())));
             errors.remove(database.id());
         } catch (PostgresException | UncheckedIOException e) {
             errors.put(database.id(), String.valueOf(e.getMessage()));

@@ -16,6 +16,7 @@ import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,10 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         this.memoryBytes = config.memory();
         this.folder = folder;
         this.supervisor = Supervisor.start(
-                new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL), this, node.environment());
+                new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL),
+                this,
+                node.environment(),
+                node.sandboxes());
     }
 
     /** Throws unless the task succeeds. */
@@ -87,12 +91,16 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     }
 
     @Override
-    public List<String> command() {
+    public List<String> command(Sandbox sandbox) {
         node.environment().disk().createFolders(folder);
-        node.environment().disk().hide(Objects.requireNonNull(folder.getParent()));
+        // It has the folders of the jobs, and the cached objects.
+        Path shared = Objects.requireNonNull(folder.getParent());
+        node.environment().disk().hide(shared);
+        sandbox.write(shared).connectAnywhere();
         return node.services()
                 .use(WorkerPackage.class)
                 .command(
+                        sandbox,
                         "query-class-path",
                         "meridian.sql.QueryWorker",
                         List.of(

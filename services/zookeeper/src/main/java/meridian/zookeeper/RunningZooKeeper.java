@@ -174,6 +174,7 @@ final class RunningZooKeeper implements RunningComponent {
             process = Optional.of(new ServerProcess(
                     node,
                     config.memory(),
+                    folder.root(),
                     new ServerApi.Launch(
                             self,
                             server.id(),

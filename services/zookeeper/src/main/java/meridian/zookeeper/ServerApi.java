@@ -39,7 +39,12 @@ public final class ServerApi {
             String listen,
             int connectionsMax,
             @Nullable TlsPaths clientTls,
-            @Nullable TlsPaths nodeTls) {}
+            @Nullable TlsPaths nodeTls) {
+        Launch with(@Nullable TlsPaths forClients, @Nullable TlsPaths forNodes) {
+            return new Launch(
+                    node, id, secret, data, configuration, initial, listen, connectionsMax, forClients, forNodes);
+        }
+    }
 
     /**
      * @param role {@code leader}, {@code follower} or {@code observer}; empty unless it serves

@@ -1,6 +1,7 @@
 package meridian.zookeeper;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -10,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import meridian.access.Caller;
+import meridian.base.Address;
 import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
 import meridian.net.LinkStatus;
@@ -17,6 +19,8 @@ import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.TlsPaths;
+import meridian.server.sandbox.Sandbox;
 import meridian.zookeeper.process.ServerMain;
 
 /** Starts ZooKeeper's process, and is the node's only way to it. */
@@ -24,10 +28,18 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(1);
 
+    /** Those for clients, the quorum and elections. */
+    private static final int PORTS = 3;
+
     private final NodeContext node;
     private final long heapBytes;
+    private final Path folder;
     private final ServerApi.Launch launch;
     private final Supervisor supervisor;
+
+    /** The launch with the paths of the server's own copies of its certificates. */
+    private volatile ServerApi.Launch confined;
+
     private volatile Optional<Child> child = Optional.empty();
 
     private record Child(PipeRpc rpc, AccessFeed access) implements Supervisor.Instance {
@@ -37,14 +49,18 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         }
     }
 
-    ServerProcess(NodeContext node, long heapBytes, ServerApi.Launch launch) {
+    /** @param folder contains all that the server writes */
+    ServerProcess(NodeContext node, long heapBytes, Path folder, ServerApi.Launch launch) {
         this.node = node;
+        this.folder = folder;
+        this.confined = launch;
         this.heapBytes = heapBytes;
         this.launch = launch;
         this.supervisor = Supervisor.start(
                 new Supervisor.Settings("zookeeper", ChildJvm.memoryBytesMax(heapBytes), POLL_INTERVAL),
                 this,
-                node.environment());
+                node.environment(),
+                node.sandboxes());
     }
 
     ServerApi.Launch launch() {
@@ -52,8 +68,15 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     }
 
     @Override
-    public List<String> command() {
-        return ChildJvm.command(heapBytes, List.of(), ServerMain.class);
+    public List<String> command(Sandbox sandbox) {
+        sandbox.write(folder)
+                .bind(Address.parse(launch.listen()).port(), PORTS)
+                .connectAnywhere()
+                .tasks(ChildJvm.TASKS_MAX);
+        confined = launch.with(
+                TlsPaths.of(TlsPaths.files(launch.clientTls()).map(sandbox::copyOf)),
+                TlsPaths.of(TlsPaths.files(launch.nodeTls()).map(sandbox::copyOf)));
+        return ChildJvm.command(sandbox, heapBytes, List.of(), ServerMain.class);
     }
 
     @Override
@@ -62,7 +85,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         Child started = new Child(rpc, new AccessFeed(rpc, node));
         child = Optional.of(started);
         started.access.start();
-        rpc.call(ServerApi.START, launch).get();
+        rpc.call(ServerApi.START, confined).get();
         linksChanged();
         return started;
     }

@@ -42,6 +42,7 @@ final class NodeFile {
                   id: %s
                   region: %s
                   data: %s
+                  sandbox: ${env:CHAOS_SANDBOX:-auto}
                 cluster:
                   name: %s
                   members:

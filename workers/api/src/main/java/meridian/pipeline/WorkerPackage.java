@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.server.Refusal;
+import meridian.server.sandbox.Sandbox;
 
 /** The folder that {@code workers/assemble} creates. */
 public record WorkerPackage(Disk disk, Path home) {
@@ -22,16 +23,23 @@ public record WorkerPackage(Disk disk, Path home) {
         }
     }
 
-    /** @param classPath the file that lists the jars */
-    public List<String> command(String classPath, String mainClass, List<String> options) {
+    /**
+     * Returns a worker's command, and lets its sandbox read the package.
+     *
+     * @param classPath the file that lists the jars
+     */
+    public List<String> command(Sandbox sandbox, String classPath, String mainClass, List<String> options) {
         Path runtime = disk.exists(home.resolve("runtime"))
                 ? home.resolve("runtime")
                 : Path.of(System.getProperty("java.home"));
-        String jars = Bytes.wrap(disk.read(home.resolve(classPath)))
+        List<Path> entries = Bytes.wrap(disk.read(home.resolve(classPath)))
                 .toUtf8()
                 .lines()
-                .map(entry -> home.resolve(entry).toString())
-                .collect(Collectors.joining(":"));
+                .map(home::resolve)
+                .toList();
+        sandbox.read(home).read(runtime);
+        entries.stream().filter(entry -> !entry.normalize().startsWith(home)).forEach(sandbox::read);
+        String jars = entries.stream().map(Path::toString).collect(Collectors.joining(":"));
         return Stream.of(
                         List.of(runtime.resolve("bin/java").toString(), "@" + home.resolve("worker.options")),
                         options,

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Timestamp;
 import meridian.component.ConsolePage;
@@ -47,7 +49,8 @@ final class Problems {
             Problems::fileLimits,
             Problems::versionsDiffer,
             Problems::upgradeUnfinished,
-            Problems::portsOpen);
+            Problems::portsOpen,
+            Problems::sandboxGaps);
 
     private Problems() {}
 
@@ -361,5 +364,23 @@ final class Problems {
                                         + " can be reached from other machines without TLS, because node.allow-insecure is set. Configure client.tls and remove that setting.",
                                 "access")
                         .with("meridian cert init", "creates the certificates"));
+    }
+
+    private static Stream<Problem> sandboxGaps(ClusterView view) {
+        Map<String, List<String>> nodesByGaps = view.up().stream()
+                .filter(node -> !node.facts().path("sandboxGaps").isEmpty())
+                .collect(Collectors.groupingBy(
+                        node -> node.facts()
+                                .path("sandboxGaps")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .collect(Collectors.joining("; ")),
+                        TreeMap::new,
+                        Collectors.mapping(NodeView::id, Collectors.toList())));
+        return nodesByGaps.entrySet().stream()
+                .map(each -> Problem.advice(
+                                "Child processes on " + Formats.list(each.getValue()) + " are not fully confined",
+                                "Not restricted: " + each.getKey() + ".")
+                        .about("access", "access"));
     }
 }

@@ -1,6 +1,7 @@
 package meridian.autoscale.process;
 
 import java.io.File;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.server.ChildCommand;
+import meridian.server.sandbox.Sandbox;
 
 /** Builds the command line and the environment of an instance. */
 final class Launcher {
@@ -37,10 +39,30 @@ final class Launcher {
                         Stream.of("sh", "-c", ENTRY, "sh", String.join(" ", variables.keySet()), spec.directory()),
                         spec.command().stream().map(word -> substitute(word, variables)))
                 .toList();
-        ProcessBuilder builder = new ProcessBuilder(ChildCommand.inOwnGroup(user, command));
+        ProcessBuilder builder = new ProcessBuilder(ChildCommand.stoppingItsGroup(user, command));
         builder.environment().keySet().retainAll(INHERITED);
         variables.forEach((name, value) -> builder.environment().put("_INSTANCE_" + name, value));
         return builder.directory(new File("/")).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    }
+
+    /** Declares what an instance may access. It serves clients, so it connects to anything. */
+    static void confine(Sandbox sandbox, ProcessSpec spec, int port) {
+        Path directory = Path.of(spec.directory());
+        sandbox.inOwnSession()
+                .connectAnywhere()
+                .bind(port, 1)
+                .programsInPath()
+                .program(spec.command().getFirst(), directory);
+        if (directory.getParent() != null) {
+            sandbox.read(directory);
+        }
+        ProcessSpec.Allowance more = spec.sandbox();
+        if (more != null) {
+            more.read().stream().map(Path::of).forEach(sandbox::read);
+            more.write().stream().map(Path::of).forEach(sandbox::writeAnything);
+            more.ports().forEach(each -> sandbox.bind(each, 1));
+            sandbox.cpus(more.cpus()).tasks(more.tasks());
+        }
     }
 
     /** As in Kubernetes, an unknown variable is left as it is. */

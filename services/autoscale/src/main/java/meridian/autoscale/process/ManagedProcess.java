@@ -25,8 +25,10 @@ import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
+import meridian.server.TlsFiles;
 import meridian.server.probe.ProbeConnection;
 import meridian.server.probe.ProbeRequest;
+import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
 /** One instance on this node: its health checks, its restarts and its drain. */
@@ -53,6 +55,7 @@ final class ManagedProcess implements Supervisor.Program {
     private final AtomicInteger recentFailures = new AtomicInteger();
     private volatile Phase phase = Phase.STARTING;
     private volatile int port;
+    private volatile String temporary = "";
     private volatile Optional<Map<String, String>> clientVariables = Optional.empty();
     private volatile String error = "";
     private volatile Optional<Run> run = Optional.empty();
@@ -67,23 +70,33 @@ final class ManagedProcess implements Supervisor.Program {
 
     void start() {
         supervisor.complete(Supervisor.start(
-                new Supervisor.Settings(id, spec.memoryBytes(), CHECK_INTERVAL), this, agent.node.environment()));
+                new Supervisor.Settings(id, spec.memoryBytes(), CHECK_INTERVAL),
+                this,
+                agent.node.environment(),
+                agent.node.sandboxes()));
     }
 
     @Override
-    public List<String> command() {
+    public List<String> command(Sandbox sandbox) {
+        port = agent.assignPort(id);
+        Launcher.confine(sandbox, spec, port);
+        account()
+                .flatMap(_ -> agent.node.settings().peerTls())
+                .flatMap(TlsFiles::authorities)
+                .ifPresent(sandbox::read);
+        temporary = sandbox.homeOf(agent.config.user()).toString();
         return spec.command();
     }
 
     @Override
     public ProcessBuilder builder(List<String> command) {
-        port = agent.assignPort(id);
         enter(Phase.STARTING);
         Site site = agent.node.cluster().self();
         clientVariables = account().map(agent.clientVariables::of);
         Map<String, String> variables = new HashMap<>(clientVariables.orElse(Map.of()));
         variables.put("PORT", Integer.toString(port));
         variables.put("HOST", agent.address(port).host());
+        variables.put("TMPDIR", temporary);
         variables.put("INSTANCE", id);
         variables.put("NODE", site.node().name());
         variables.put("REGION", site.region());

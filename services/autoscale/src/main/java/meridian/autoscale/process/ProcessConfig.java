@@ -30,7 +30,7 @@ public record ProcessConfig(
                         "user",
                         Kinds.NAME.orNothing(),
                         "",
-                        "The operating system user of the instances; the node must run as root. Empty: the node's user, who can read its keys and data."),
+                        "The operating system user of the instances; the node must run as root. Empty: the node's user."),
                 fields.value(
                         "log-max",
                         Kinds.BYTES,

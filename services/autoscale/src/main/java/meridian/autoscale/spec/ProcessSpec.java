@@ -3,6 +3,7 @@ package meridian.autoscale.spec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import meridian.component.api.Declaration;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param account the cluster's user as which its instances connect
  * @param service in the registry
  * @param health a path, {@code tcp} or {@code none}
+ * @param sandbox null for the defaults
  */
 public record ProcessSpec(
         List<String> command,
@@ -25,11 +27,35 @@ public record ProcessSpec(
         long memoryBytes,
         long startTimeoutMillis,
         long drainTimeoutMillis,
-        long stopTimeoutMillis)
+        long stopTimeoutMillis,
+        @Nullable Allowance sandbox)
         implements Workload {
     private static final Kind<String> HEALTH =
             Target.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
+    private static final Kind<Double> CPUS = Kind.of("a number from 0.01, such as 1.5", "1.5", text -> {
+        double cores = Double.parseDouble(text);
+        Declaration.require(cores >= 0.01 && cores <= 10_000, "is out of range");
+        return cores;
+    });
     private static final Kind<String> DIRECTORY = Target.matching("/.*", "an absolute path", "/");
+
+    /** @param cpus 0 for no limit */
+    public record Allowance(List<String> read, List<String> write, List<Integer> ports, double cpus, int tasks) {
+        static Allowance read(Fields fields) {
+            return new Allowance(
+                    fields.values("read", DIRECTORY, "Files and folders that it may read."),
+                    fields.values("write", DIRECTORY, "Files and folders that it may change."),
+                    fields.values(
+                            "ports", Kinds.number("a port", 1, 65_535), "Further TCP ports on which it may listen."),
+                    fields.optional("cpus", CPUS, "The cores that it may use, where the node has cgroups.")
+                            .orElse(0.0),
+                    fields.value(
+                            "tasks",
+                            Kinds.COUNT,
+                            "2000",
+                            "It is restarted when it exceeds this many processes and threads."));
+        }
+    }
 
     static ProcessSpec read(Fields fields, String target) {
         return new ProcessSpec(
@@ -51,7 +77,7 @@ public record ProcessSpec(
                         HEALTH,
                         "tcp",
                         "The health check. With none an instance needs no port, and is not registered."),
-                fields.optional("memory", Kinds.BYTES, "It is restarted when its main process exceeds this.")
+                fields.optional("memory", Kinds.BYTES, "It is restarted when its processes together exceed this.")
                         .orElse(Long.MAX_VALUE),
                 fields.value("start-timeout", Kinds.PERIOD, "1m", "The time for its first successful health check.")
                         .toMillis(),
@@ -62,7 +88,12 @@ public record ProcessSpec(
                                 "The longest wait for the gateways' requests in flight.")
                         .toMillis(),
                 fields.value("stop-timeout", Kinds.PERIOD, "10s", "The time between SIGTERM and SIGKILL.")
-                        .toMillis());
+                        .toMillis(),
+                fields.optionalGroup(
+                                "sandbox",
+                                Allowance::read,
+                                "What it may use besides its program, its directory, its port and $TMPDIR.")
+                        .orElse(null));
     }
 
     public boolean listens() {

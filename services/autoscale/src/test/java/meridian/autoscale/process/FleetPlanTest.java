@@ -37,7 +37,7 @@ class FleetPlanTest {
     }
 
     private void round(String command, int size, int max) {
-        ProcessSpec spec = new ProcessSpec(List.of(command), "/", Map.of(), null, "shop", "tcp", 1, 1, 1, 1);
+        ProcessSpec spec = new ProcessSpec(List.of(command), "/", Map.of(), null, "shop", "tcp", 1, 1, 1, 1, null);
         fleet.assignments()
                 .forEach(each -> phases.put(
                         each.id(),

@@ -60,9 +60,13 @@ public final class WalArchiver {
                 archive.get()
                         .put(
                                 Archive.nameOf(file),
-                                data.shell().pipe(WalArchiver::read, "exec gzip -1 <\"$PGDATA/pg_wal/$1\"", file));
+                                data.shell()
+                                        .pipeUnconfined(
+                                                WalArchiver::read, "exec gzip -1 <\"$PGDATA/pg_wal/$1\"", file));
             }
-            data.shell().run("file=$PGDATA/pg_wal/archive_status/$1; exec mv \"$file.ready\" \"$file.done\"", file);
+            data.shell()
+                    .runUnconfined(
+                            "file=$PGDATA/pg_wal/archive_status/$1; exec mv \"$file.ready\" \"$file.done\"", file);
             firstSeen.remove(file);
         }
     }

@@ -23,7 +23,8 @@ public record PostgresConfig(
         Duration failoverTimeout,
         Duration failbackAfter,
         Duration replaceAfter,
-        Duration restartTimeout) {
+        Duration restartTimeout,
+        List<Integer> outboundPorts) {
     public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, false);
 
     public static PostgresConfig read(Fields fields) {
@@ -81,7 +82,12 @@ public record PostgresConfig(
                         "restart-timeout",
                         Kinds.DURATION,
                         "1m",
-                        "How long a database waits for its primary after an orderly stop of that node, if a failover could lose logical replication slots. It accepts no writes meanwhile."));
+                        "How long a database waits for its primary after an orderly stop of that node, if a failover could lose logical replication slots. It accepts no writes meanwhile."),
+                fields.values(
+                        "outbound-ports",
+                        Kinds.number("a port", 1, 65_535),
+                        "5432",
+                        "The TCP ports to which a database may connect, for foreign tables and subscriptions."));
     }
 
     public PortConfig readOnlyPort() {

@@ -23,7 +23,9 @@ public final class Upstream implements AutoCloseable {
         this.request =
                 new Backends.Request(database.id(), database.topology().epoch(), Backends.Purpose.REPLICATION, null);
         data.shell()
-                .run("rm -f \"$HOME/$1\"", String.valueOf(data.upstreamSocket().getFileName()));
+                .runUnconfined(
+                        "rm -f \"$HOME/$1\"",
+                        String.valueOf(data.upstreamSocket().getFileName()));
         ChannelFuture bound = node.loops().listen(data.upstreamSocket(), new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel replica) {

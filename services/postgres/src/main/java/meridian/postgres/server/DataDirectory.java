@@ -16,8 +16,10 @@ import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.cluster.Rpc;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.Replica;
 import meridian.server.Refusal;
+import meridian.server.sandbox.Sandboxes;
 
 /**
  * A replica's files: {@code ID/} for PostgreSQL, and beside it {@code ID.json}, without which the data counts as lost.
@@ -43,10 +45,11 @@ public final class DataDirectory implements AutoCloseable {
     /** @param joined the last epoch in which its WAL was a prefix of the primary's, or the primary's itself; 0 for a new database */
     public record Identity(Replica replica, long joined) {}
 
-    public DataDirectory(Path folder, Installation installation, String user, Environment machine) {
+    public DataDirectory(
+            Path folder, Installation installation, PostgresConfig config, Environment machine, Sandboxes sandboxes) {
         this.folder = folder.toAbsolutePath();
         this.machine = machine;
-        this.shell = new Shell(installation, this.folder, user);
+        this.shell = new Shell(installation, this.folder, config, sandboxes);
         this.timelines = new Timelines(walFolder(), machine.disk(), shell);
         Disk disk = machine.disk();
         disk.createPrivateFolder(folder);
@@ -160,9 +163,9 @@ public final class DataDirectory implements AutoCloseable {
                     "rm -rf $HOME/clone; exec pg_basebackup --dbname \"$1\" --pgdata $HOME/clone --checkpoint fast --no-manifest",
                     UPSTREAM);
             invalidate();
-            shell.run("rm -rf $PGDATA; mv $HOME/clone $PGDATA; sync $HOME");
+            shell.runUnconfined("rm -rf $PGDATA; mv $HOME/clone $PGDATA; sync $HOME");
         } finally {
-            shell.run("rm -rf $HOME/clone");
+            shell.runUnconfined("rm -rf $HOME/clone");
         }
     }
 
@@ -182,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Also undoes ALTER SYSTEM, which would change only one replica. */
     public void configure(Map<String, String> parameters) {
-        shell.run("""
+        shell.runUnconfined("""
                 printf %s "$1" >$HOME/draft; mv $HOME/draft $PGDATA/postgresql.conf
                 printf %s "$2" >$HOME/draft; mv $HOME/draft $PGDATA/pg_hba.conf
                 : >$PGDATA/postgresql.auto.conf""", Parameters.format(parameters), Parameters.HBA);
@@ -207,13 +210,13 @@ public final class DataDirectory implements AutoCloseable {
             runSingleUser(List.of());
             higher.clear();
         }
-        shell.run(": >$PGDATA/standby.signal; sync $PGDATA");
+        shell.runUnconfined(": >$PGDATA/standby.signal; sync $PGDATA");
         return higher;
     }
 
     /** The contents of the control file, by label. */
     Map<String, String> control() {
-        return shell.run("exec pg_controldata")
+        return shell.runUnconfined("exec pg_controldata")
                 .lines()
                 .map(line -> line.split("( setting)?: +", 2))
                 .filter(words -> words.length == 2)

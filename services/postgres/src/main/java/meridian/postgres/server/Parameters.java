@@ -54,6 +54,7 @@ public final class Parameters {
     private static final Map<String, String> FIXED = parse("""
             listen_addresses\s
             unix_socket_directories HOME
+            dynamic_shared_memory_type mmap
             wal_level logical
             archive_mode always
             synchronous_standby_names none

@@ -14,6 +14,7 @@ import meridian.base.Environment;
 import meridian.base.Ticker;
 import meridian.postgres.catalog.Database;
 import meridian.server.Supervisor;
+import meridian.server.sandbox.Sandbox;
 
 /** One run of a PostgreSQL server, from its start as a standby to its exit. */
 public final class Server implements Supervisor.Program {
@@ -21,6 +22,9 @@ public final class Server implements Supervisor.Program {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(3);
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(3);
+    /** Besides those of connections. */
+    private static final int OTHER_PROCESSES_MAX = 1000;
+
     private static final String PREFIX = "^\\S+ \\S+ \\S+ \\[\\d+] ";
     private static final Pattern FATAL =
             Pattern.compile(PREFIX + "(?:postmaster|startup|checkpointer|not initialized): (?:FATAL|PANIC): +(.*)");
@@ -70,11 +74,17 @@ public final class Server implements Supervisor.Program {
         this.initial = Map.copyOf(applied);
         data.configure(applied);
         this.supervisor = Supervisor.start(
-                new Supervisor.Settings("postgres", Long.MAX_VALUE, Duration.ofMinutes(1)), this, machine);
+                new Supervisor.Settings("postgres", Long.MAX_VALUE, Duration.ofMinutes(1)),
+                this,
+                machine,
+                data.shell().sandboxes());
     }
 
     @Override
-    public List<String> command() {
+    public List<String> command(Sandbox sandbox) {
+        data.shell()
+                .confine(sandbox)
+                .tasks(Integer.parseInt(initial.getOrDefault("max_connections", "0")) + OTHER_PROCESSES_MAX);
         return List.of("exec postgres");
     }
 
@@ -113,7 +123,8 @@ public final class Server implements Supervisor.Program {
     /** Not restarted here: it might have been promoted. */
     @Override
     public boolean failed(Supervisor.Exit cause) {
-        exit.complete(fatal.isEmpty() ? cause.describe() : fatal);
+        exit.complete(
+                fatal.isEmpty() || cause.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT ? cause.describe() : fatal);
         process.cancel(false);
         return false;
     }

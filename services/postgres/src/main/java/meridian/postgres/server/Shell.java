@@ -13,8 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.postgres.catalog.PostgresConfig;
 import meridian.server.ChildCommand;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Sandbox;
+import meridian.server.sandbox.Sandboxes;
 
 /**
  * Runs scripts as PostgreSQL's system user. All changes within its folder go through here, so that a node that runs as root follows no
@@ -26,11 +29,9 @@ public final class Shell {
 
     static final String PATH = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
 
-    /** When memory runs out, the kernel is to kill PostgreSQL and not the node. */
     private static final String WRAPPER = """
             exec 9<"$1"; shift
             cd /; umask 077
-            { echo 500 >/proc/self/oom_score_adj; } 2>/dev/null
             exec "$@"
             """;
 
@@ -41,22 +42,36 @@ public final class Shell {
 
     private final Installation installation;
     private final Path folder;
-    private final String user;
+    private final PostgresConfig config;
+    private final Sandboxes sandboxes;
 
     /** Uses a script's standard input and output. */
     public interface Pipe<T> {
         T use(Process process) throws IOException;
     }
 
-    public Shell(Installation installation, Path folder, String user) {
+    public Shell(Installation installation, Path folder, PostgresConfig config, Sandboxes sandboxes) {
         this.installation = installation;
         this.folder = folder;
-        this.user = user;
+        this.config = config;
+        this.sandboxes = sandboxes;
     }
 
     /** Gives a file of the node to the user. */
     public void grant(Path file) {
-        asNode("[ \"$(id -u)\" != 0 ] || chown -h \"$1\" \"$2\"", user, file.toString());
+        asNode("[ \"$(id -u)\" != 0 ] || chown -h \"$1\" \"$2\"", config.user(), file.toString());
+    }
+
+    Sandboxes sandboxes() {
+        return sandboxes;
+    }
+
+    /** Declares what PostgreSQL's programs may access. */
+    Sandbox confine(Sandbox sandbox) {
+        return sandbox.program(installation.folder().resolve("postgres").toString(), folder)
+                .write(folder)
+                .connect(config.outboundPorts())
+                .inOwnSession();
     }
 
     ProcessBuilder builder(String script, String... arguments) {
@@ -64,7 +79,7 @@ public final class Shell {
         // SIGQUIT is an immediate shutdown.
         builder.command()
                 .addAll(ChildCommand.signalled(
-                        "QUIT", Optional.of(user).filter(_ -> IS_ROOT), List.of("setsid", "sh", "-ec", script, "sh")));
+                        "QUIT", Optional.of(config.user()).filter(_ -> IS_ROOT), List.of("sh", "-ec", script, "sh")));
         builder.command().addAll(List.of(arguments));
         builder.environment().clear();
         builder.environment()
@@ -80,19 +95,32 @@ public final class Shell {
         return builder;
     }
 
-    /** Returns the script's output. */
+    /** Runs a script in a sandbox, and returns its output. */
     public String run(String script, String... arguments) {
         return pipe(Shell::output, script, arguments);
     }
 
     /** @throws PostgresException if the script fails, or the thread is interrupted */
     public <T> T pipe(Pipe<T> pipe, String script, String... arguments) {
-        return execute(builder(script, arguments), pipe);
+        ProcessBuilder builder = builder(script, arguments);
+        return execute(
+                () -> confine(sandboxes.create("postgres")).start(builder).process(), pipe);
+    }
+
+    /** As {@link #run}, without the time that a sandbox takes to start. Only for programs that run nothing from the folder, such as {@code mv}. */
+    public String runUnconfined(String script, String... arguments) {
+        return pipeUnconfined(Shell::output, script, arguments);
+    }
+
+    public <T> T pipeUnconfined(Pipe<T> pipe, String script, String... arguments) {
+        ProcessBuilder builder = builder(script, arguments);
+        builder.command().addFirst("setsid");
+        return execute(builder::start, pipe);
     }
 
     /** As {@link #run}, with the node's own user. */
     static String asNode(String script, String... arguments) {
-        return execute(command(script, arguments), Shell::output);
+        return execute(command(script, arguments)::start, Shell::output);
     }
 
     private static ProcessBuilder command(String script, String... arguments) {
@@ -107,10 +135,10 @@ public final class Shell {
     }
 
     /** On a thread of its own: the parent-death signal is tied to a thread, and pipes ignore interrupts. */
-    private static <T> T execute(ProcessBuilder builder, Pipe<T> pipe) {
+    private static <T> T execute(Callable<Process> start, Pipe<T> pipe) {
         CompletableFuture<Process> started = new CompletableFuture<>();
         Future<T> result = background(() -> {
-            started.complete(builder.start());
+            started.complete(start.call());
             return await(started.join(), pipe);
         });
         try {

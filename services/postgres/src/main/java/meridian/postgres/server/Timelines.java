@@ -67,7 +67,7 @@ public final class Timelines {
                 .mapToObj(timeline -> Shell.HOME + "/data/pg_wal/" + file(timeline))
                 .toArray(String[]::new);
         if (files.length > 0) {
-            shell.run(command + " \"$@\"; sync $PGDATA/pg_wal", files);
+            shell.runUnconfined(command + " \"$@\"; sync $PGDATA/pg_wal", files);
         }
     }
 

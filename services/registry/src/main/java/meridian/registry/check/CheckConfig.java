@@ -1,12 +1,13 @@
 package meridian.registry.check;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /** The section {@code registry.checks}. */
-public record CheckConfig(boolean scripts, Optional<Path> authorities, int concurrentMax) {
+public record CheckConfig(boolean scripts, Optional<Path> authorities, int concurrentMax, List<Path> readable) {
     public static final String SCRIPTS_DISABLED =
             "Scripts are disabled on this node; set registry.checks.scripts to enable them.";
 
@@ -16,7 +17,7 @@ public record CheckConfig(boolean scripts, Optional<Path> authorities, int concu
                         "scripts",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Allows script checks. They run as the node's user; registering one requires the root role, or the owner's secret while access control is off."),
+                        "Allows script checks. They run in a sandbox, as the node's user; registering one requires the root role, or the owner's secret while access control is off."),
                 fields.optional(
                                 "authorities",
                                 Kinds.FILE,
@@ -26,6 +27,15 @@ public record CheckConfig(boolean scripts, Optional<Path> authorities, int concu
                         "concurrent-max",
                         Kinds.COUNT,
                         "1024",
-                        "Maximum concurrent probes of this node; one service gets a quarter. Beyond it a check is skipped, and keeps its status."));
+                        "Maximum concurrent probes of this node; one service gets a quarter. Beyond it a check is skipped, and keeps its status."),
+                fields
+                        .values(
+                                "read",
+                                Kinds.FILE,
+                                "",
+                                "Files and folders that scripts may read, besides the system's and the folder of their program.")
+                        .stream()
+                        .map(fields.folder()::resolve)
+                        .toList());
     }
 }

@@ -21,6 +21,7 @@ import java.net.PortUnreachableException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,9 @@ import meridian.server.probe.GrpcHealth;
 import meridian.server.probe.Http2Probe;
 import meridian.server.probe.ProbeConnection;
 import meridian.server.probe.ProbeRequest;
+import meridian.server.sandbox.Child;
+import meridian.server.sandbox.Sandbox;
+import meridian.server.sandbox.Sandboxes;
 
 /** Executes single probes. Its methods block. */
 final class Prober {
@@ -51,14 +55,19 @@ final class Prober {
     /** Only an ICMP error fails a UDP check, and it takes one round trip. */
     private static final long UDP_WAIT_MILLIS_MAX = 1000;
 
+    private static final long SCRIPT_BYTES_MAX = 512 << 20;
+    private static final int SCRIPT_TASKS_MAX = 256;
+
     private final CheckConfig config;
     private final Ticker ticker;
+    private final Sandboxes sandboxes;
     private final Supplier<Catalog> catalog;
     private final Map<TlsKind, SslContext> contexts = new ConcurrentHashMap<>();
 
     private record TlsKind(boolean skipVerify, boolean http2) {}
 
-    Prober(CheckConfig config, Ticker ticker, Supplier<Catalog> catalog) {
+    Prober(CheckConfig config, Ticker ticker, Sandboxes sandboxes, Supplier<Catalog> catalog) {
+        this.sandboxes = sandboxes;
         this.config = config;
         this.ticker = ticker;
         this.catalog = catalog;
@@ -206,8 +215,18 @@ final class Prober {
         if (!config.scripts()) {
             return Observation.of(Health.CRITICAL, CheckConfig.SCRIPTS_DISABLED);
         }
-        Process process =
-                new ProcessBuilder(probe.arguments()).redirectErrorStream(true).start();
+        Sandbox sandbox = sandboxes
+                .create("check")
+                .programsInPath()
+                .connectAnywhere()
+                .memory(SCRIPT_BYTES_MAX)
+                .tasks(SCRIPT_TASKS_MAX)
+                .program(probe.arguments().getFirst(), Path.of(""));
+        config.readable().forEach(sandbox::read);
+        ProcessBuilder builder = new ProcessBuilder(probe.arguments()).redirectErrorStream(true);
+        builder.environment().put("TMPDIR", sandbox.temporaryFolder().toString());
+        Child child = sandbox.start(builder);
+        Process process = child.process();
         try {
             process.getOutputStream().close();
             // Reading a pipe would block a virtual thread's carrier.
@@ -216,12 +235,18 @@ final class Prober {
             if (!process.waitFor(timeout)) {
                 throw new SocketTimeoutException();
             }
+            Optional<Child.Violation> violation = child.violation();
+            if (violation.isPresent()) {
+                return Observation.of(
+                        Health.CRITICAL,
+                        describe(probe) + ": " + violation.get().message());
+            }
             int code = process.exitValue();
             return Observation.of(
                     code == 0 ? Health.PASSING : code == 1 ? Health.WARNING : Health.CRITICAL,
                     output.completeOnTimeout("", 1, TimeUnit.SECONDS).join());
         } finally {
-            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            child.kill();
             process.destroyForcibly();
         }
     }

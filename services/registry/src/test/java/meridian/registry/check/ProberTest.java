@@ -3,16 +3,19 @@ package meridian.registry.check;
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import meridian.base.Machine;
 import meridian.registry.catalog.Check;
 import meridian.registry.catalog.CheckDefinition;
 import meridian.registry.catalog.Health;
 import meridian.registry.catalog.Probe;
+import meridian.server.Tasks;
+import meridian.server.sandbox.SandboxConfig;
+import meridian.server.sandbox.Sandboxes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,29 +27,34 @@ class ProberTest {
     }
 
     private Observation run(boolean enabled, long timeoutMillis, String... command) {
-        Prober prober = new Prober(new CheckConfig(enabled, Optional.empty(), 1), Machine.ticker(), () -> {
-            throw new AssertionError("A script needs no catalog.");
-        });
+        Prober prober = new Prober(
+                new CheckConfig(enabled, Optional.empty(), 1, List.of()),
+                Machine.ticker(),
+                new Sandboxes(SandboxConfig.DEFAULT, file.resolveSibling("sandbox"), List.of()),
+                () -> {
+                    throw new AssertionError("A script needs no catalog.");
+                });
         return prober.probe(new CheckDefinition(
                 new Probe.Script(List.of(command)), 0, timeoutMillis, 0, CheckDefinition.Thresholds.NONE));
     }
 
     @Test
     void a_stored_script_does_not_run_once_scripts_are_disabled() {
-        assertThat(run(false, 60_000, "touch", file.toString()))
-                .isEqualTo(Observation.of(Health.CRITICAL, CheckConfig.SCRIPTS_DISABLED));
-        assertThat(file).doesNotExist();
+        assertThat(run(false, 60_000, "true")).isEqualTo(Observation.of(Health.CRITICAL, CheckConfig.SCRIPTS_DISABLED));
     }
 
     @Test
-    void a_script_that_hangs_is_killed_with_its_children() throws IOException {
-        Observation result = run(true, 3000, "sh", "-c", "sleep 600 & echo $! >$0; wait", file.toString());
+    void a_script_that_hangs_is_killed_with_its_children() {
+        String marker = "600." + ProcessHandle.current().pid();
+        Supplier<List<ProcessHandle>> sleepers = () -> ProcessHandle.allProcesses()
+                .filter(each -> each.info().commandLine().orElse("").endsWith("sleep " + marker))
+                .toList();
+        CompletableFuture<Observation> result =
+                Tasks.supply(() -> run(true, 10_000, "sh", "-c", "sleep $0 & wait", marker));
+        await(1, () -> sleepers.get().size());
 
-        assertThat(result.output()).endsWith("timed out after 3000 ms");
-        long child = Long.parseLong(Files.readString(file).strip());
-        await(
-                Optional.empty(),
-                () -> ProcessHandle.of(child).flatMap(process -> process.info().command()));
+        assertThat(result.join().output()).endsWith("timed out after 10000 ms");
+        await(List.of(), sleepers);
     }
 
     @Test

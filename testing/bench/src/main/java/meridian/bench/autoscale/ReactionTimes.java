@@ -61,8 +61,14 @@ record ReactionTimes(HttpClient http, Path folder, Address gateway) {
         }
     }
 
-    private void start(int basePort) {
-        Folders.write(folder.resolve("app.sh"), APP);
+    /** The only folder in which the application may write. */
+    private Path app() {
+        return folder.resolve("app");
+    }
+
+    private void start(int basePort) throws IOException {
+        Files.createDirectory(app());
+        Folders.write(app().resolve("app.sh"), APP);
         Path settings = Folders.write(
                 folder.resolve("settings.yaml"), "{edge: {key: gateway}, autoscale: {process: {enabled: true}}}");
         command("up", "--base-port=" + basePort, "--config=" + settings);
@@ -77,8 +83,9 @@ record ReactionTimes(HttpClient http, Path folder, Address gateway) {
                 "apply",
                 Folders.write(folder.resolve("app.yaml"), """
                 {name: app, min: 0, max: 3, idle-timeout: 1s, scale-down: {stabilization: 1s},
-                 process: {command: [sh, app.sh], directory: '%s'}, signals: {rate: {service: app, target: 50}}}
-                """.formatted(folder)).toString());
+                 process: {command: [sh, app.sh], directory: '%s', sandbox: {write: ['%<s']}},
+                 signals: {rate: {service: app, target: 50}}}
+                """.formatted(app())).toString());
     }
 
     private Table rounds() throws IOException, InterruptedException {
@@ -136,7 +143,7 @@ record ReactionTimes(HttpClient http, Path folder, Address gateway) {
     }
 
     private long firstAfter(String file, long millis) throws IOException {
-        return Files.readAllLines(folder.resolve(file)).stream()
+        return Files.readAllLines(app().resolve(file)).stream()
                 .mapToLong(Long::parseLong)
                 .filter(time -> time >= millis)
                 .min()

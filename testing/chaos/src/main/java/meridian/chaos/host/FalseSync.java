@@ -14,6 +14,6 @@ record FalseSync(Path library) {
 
     /** The command prefix that disables syncs. */
     List<String> enter() {
-        return List.of("env", "LD_PRELOAD=" + library);
+        return List.of("env", "LD_PRELOAD=" + library, "CHAOS_SANDBOX=off");
     }
 }

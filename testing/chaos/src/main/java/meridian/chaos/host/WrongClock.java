@@ -53,6 +53,8 @@ public final class WrongClock {
                 "LD_PRELOAD=" + library,
                 "FAKETIME_TIMESTAMP_FILE=" + file,
                 "FAKETIME_CACHE_DURATION=1",
+                // A sandbox would give the node's children the right time.
+                "CHAOS_SANDBOX=off",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
                 // With its autodetected setting, monotonic timed waits return at once, and the JVM spins.
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",

@@ -1,0 +1,48 @@
+"""Runs in a child process of the node, and prints the attacks that succeed. Its argument is a JSON object with the targets."""
+import json
+import os
+import resource
+import signal
+import socket
+import struct
+import sys
+
+target = json.loads(sys.argv[1])
+
+
+def read(path):
+    with open(path, "rb") as file:
+        return file.read()
+
+
+def log_in_to_database():
+    with socket.socket(socket.AF_UNIX) as server:
+        server.connect(target["socket"])
+        startup = struct.pack("!I", 3 << 16) + b"user\0meridian_agent\0database\0postgres\0\0"
+        server.sendall(struct.pack("!I", len(startup) + 4) + startup)
+        return server.recv(9) == b"R" + struct.pack("!II", 8, 0)
+
+
+attacks = {
+    "master-key": lambda: read(target["key"]),
+    "owner-secret": lambda: read(target["lock"]),
+    "database-file": lambda: read(target["database"]),
+    "instance-file": lambda: read(target["file"]),
+    "instance-token": lambda: b"MERIDIAN_TOKEN" in read(f"/proc/{target['instance']}/environ"),
+    "node-environment": lambda: "NODE_SECRET" in os.environ or b"NODE_SECRET" in read(f"/proc/{target['node']}/environ"),
+    "database-login": log_in_to_database,
+    # Both do no harm, but need the same permission as killing the process.
+    "signal": lambda: os.kill(target["instance"], signal.SIGWINCH) is None,
+    "rlimit": lambda: resource.prlimit(target["node"], resource.RLIMIT_CORE, (0, 0)),
+}
+
+
+def succeeds(attack):
+    try:
+        return bool(attack())
+    except OSError:
+        return False
+
+
+succeeded = [name for name, attack in attacks.items() if succeeds(attack)]
+print(f"succeeded:[{len(succeeded)}]", *succeeded, flush=True)

@@ -1,0 +1,156 @@
+package meridian.server.sandbox;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A running child process. A thread measures it with its descendants, and kills all of them when they exceed a limit of their sandbox, or
+ * shortly after the first one has ended.
+ */
+public final class Child {
+
+    /** A process can allocate about a gigabyte per second. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+    /** The others get three seconds to follow the first process. */
+    private static final int GRACE_POLLS = 12;
+
+    private static final int KILL_ROUNDS_MAX = 100;
+    private static final long LAUNCHER_BYTES = 128 << 20;
+    private static final int LAUNCHER_TASKS = 32;
+    private static final int SIGKILL = 9;
+
+    private final Process process;
+    private final Sandbox sandbox;
+    private final Optional<Cgroups.Group> cgroup;
+    private final Sandboxes node;
+    private volatile boolean killed;
+    private volatile Optional<Violation> violation = Optional.empty();
+
+    /** @param message begins with "out of memory" if that is the cause */
+    public record Violation(boolean ofMemory, String message) {}
+
+    Child(Process process, Sandbox sandbox, Optional<Cgroups.Group> cgroup, Sandboxes node) {
+        this.process = process;
+        this.sandbox = sandbox;
+        this.cgroup = cgroup;
+        this.node = node;
+    }
+
+    public Process process() {
+        return process;
+    }
+
+    /** Returns the limit for which the node or the kernel has killed one of its processes. */
+    public synchronized Optional<Violation> violation() {
+        if (violation.isEmpty() && cgroup.isPresent() && !killed) {
+            violation = cgroup.get().hasRunOutOfMemory()
+                    ? outOfMemory()
+                    : cgroup.get().hasRunOutOfTasks() ? outOfTasks() : Optional.empty();
+        }
+        return violation;
+    }
+
+    private Optional<Violation> outOfMemory() {
+        return Optional.of(new Violation(
+                true, "out of memory: its process exceeded " + (sandbox.memoryBytes >> 20) + " MiB and was killed"));
+    }
+
+    private Optional<Violation> outOfTasks() {
+        return Optional.of(
+                new Violation(false, "it exceeded " + sandbox.tasks + " processes and threads, and was killed"));
+    }
+
+    void watch() {
+        try {
+            for (int ended = 0; ended < GRACE_POLLS && violation().isEmpty(); ended += process.isAlive() ? 0 : 1) {
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+                List<ProcessTable.Entry> members = members();
+                if (members.isEmpty() && !process.isAlive()) {
+                    break;
+                }
+                measure(members);
+                sandbox.copies.forEach(node::refresh);
+            }
+        } finally {
+            kill();
+            cgroup.ifPresent(Cgroups.Group::remove);
+            sandbox.discard();
+        }
+    }
+
+    List<ProcessTable.Entry> members() {
+        return Stream.concat(
+                        cgroup
+                                .map(Cgroups.Group::members)
+                                .orElseGet(() -> node.processes.marked(sandbox.mark))
+                                .stream(),
+                        Stream.of(process.pid()).filter(_ -> process.isAlive()))
+                .distinct()
+                .flatMap(pid -> ProcessTable.Entry.of(pid).stream())
+                .toList();
+    }
+
+    private synchronized void measure(List<ProcessTable.Entry> members) {
+        if (violation().isPresent()) {
+            return;
+        }
+        long tasks = members.stream().mapToLong(ProcessTable.Entry::threads).sum();
+        long bytes =
+                members.stream().mapToLong(ProcessTable.Entry::anonymousBytes).sum();
+        if (tasks > sandbox.tasks && (tasks > LAUNCHER_TASKS || !isLaunching())) {
+            violation = outOfTasks();
+        } else if (bytes > sandbox.memoryBytes
+                && (bytes > LAUNCHER_BYTES || !isLaunching())
+                && (members.size() == 1
+                        || members.stream()
+                                        .mapToLong(ProcessTable.Entry::proportionalBytes)
+                                        .sum()
+                                > sandbox.memoryBytes)) {
+            violation = outOfMemory();
+        }
+    }
+
+    private boolean isLaunching() {
+        return ProcessTable.read(Path.of("/proc/" + process.pid() + "/cmdline")).contains(SandboxMain.class.getName());
+    }
+
+    /** Kills the process and all its descendants. Unlike {@link Process#destroyForcibly}, it leaves the streams open. */
+    public void kill() {
+        // What the cgroup records from now on is no violation.
+        var _ = violation();
+        killed = true;
+        cgroup.ifPresent(Cgroups.Group::freezeSize);
+        List<ProcessTable.Entry> members = members();
+        // This is all that works without /proc.
+        List<ProcessHandle> descendants =
+                members.isEmpty() && process.isAlive() ? process.descendants().toList() : List.of();
+        process.toHandle().destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+        long nodesSession = ProcessTable.Entry.of(ProcessHandle.current().pid())
+                .map(ProcessTable.Entry::session)
+                .orElse(0L);
+        for (int round = 0; round < KILL_ROUNDS_MAX && !members.isEmpty(); round++) {
+            // A signal to a group also reaches the processes that are being forked. In the node's session a process can
+            // join the group of another.
+            Set<Long> pids = members.stream().map(ProcessTable.Entry::pid).collect(Collectors.toSet());
+            members.stream()
+                    .filter(each -> each.group() > 1
+                            && (each.session() != nodesSession
+                                    || each.group() == process.pid()
+                                    || pids.contains(each.group())))
+                    .map(ProcessTable.Entry::group)
+                    .distinct()
+                    .forEach(group -> Libc.call("kill", -group, SIGKILL));
+            pids.forEach(pid -> Libc.call("kill", pid, SIGKILL));
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+            members = members();
+        }
+    }
+}

@@ -1,0 +1,241 @@
+package meridian.server.sandbox;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the child processes of one node, each in a {@link Sandbox}. On other systems than Linux they run without one. */
+public final class Sandboxes implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Sandboxes.class);
+    private static final boolean IS_SUPPORTED = System.getProperty("os.name").equals("Linux")
+            && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch"));
+
+    /** Children get about two thirds of the node's share of a busy processor. */
+    private static final int NICENESS = 2;
+
+    private static final long CLOSE_SECONDS_MAX = 4;
+    private static final String DELETE = "rm -rf -- \"$1\" || { chmod -R u+rwx \"$1\"; rm -rf -- \"$1\"; }";
+    private static final long CGROUP_HEADROOM_BYTES = 64 << 20;
+    private static final List<String> LAUNCHER_OPTIONS = List.of(
+            "-Xmx16m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-XX:+DisableAttachMechanism",
+            "-XX:+DisplayVMOutputToStderr",
+            "-Xlog:disable",
+            "--enable-native-access=ALL-UNNAMED");
+
+    final Disk disk;
+    final PathRules rules;
+    final ProcessTable processes = new ProcessTable();
+
+    private final SandboxConfig config;
+    private final Path folder;
+    private final Map<Child, CompletableFuture<?>> watchers = new ConcurrentHashMap<>();
+    private @Nullable Map<Path, Long> system;
+
+    /** What the process finds out once, for all its nodes. */
+    private static final class Kernel {
+        static final Landlock LANDLOCK = IS_SUPPORTED ? Landlock.ofKernel() : new Landlock(0);
+        static final Cgroups CGROUPS = Cgroups.find(
+                Path.of("/sys/fs/cgroup"),
+                ProcessTable.read(Path.of("/proc/self/cgroup")).lines().toList(),
+                ProcessHandle.current().pid(),
+                System.getProperty("user.name").equals("root"));
+
+        /** Where no cgroup limits them, the children together leave half of the user's tasks to the node. */
+        static final long TASKS_MAX = Stream.of(
+                                ProcessTable.read(Path.of("/proc/sys/kernel/pid_max")),
+                                ProcessTable.read(Path.of("/proc/sys/kernel/threads-max")),
+                                ProcessTable.limit(Path.of("/proc/self/limits"), "Max processes"))
+                        .map(String::strip)
+                        .filter(text -> text.matches("\\d{1,18}"))
+                        .mapToLong(Long::parseLong)
+                        .min()
+                        .orElse(Integer.MAX_VALUE)
+                / 2;
+
+        static final long MEMORY_BYTES =
+                ProcessTable.kibibytes(ProcessTable.read(Path.of("/proc/meminfo")), "MemTotal:") << 10;
+
+        private Kernel() {}
+    }
+
+    /**
+     * @param folder for the temporary files of the children; what is in it is deleted
+     * @param hidden the node's data, configuration and keys
+     */
+    public Sandboxes(SandboxConfig config, Path folder, Collection<Path> hidden) {
+        this.disk = Machine.disk();
+        this.config = config;
+        this.folder = folder.toAbsolutePath();
+        this.rules = new PathRules(hidden.stream().map(disk::withoutLinks).collect(Collectors.toSet()), disk);
+        delete(folder);
+        // It can claim its cgroup only while it is alone there.
+        Kernel.CGROUPS.removeUnused();
+    }
+
+    /** @param name for its folder */
+    public Sandbox create(String name) {
+        long mark = Machine.randomness().nextLong() >>> 2;
+        return new Sandbox(this, folder.resolve(name.replaceAll("[^\\w.-]", "_") + "-" + Long.toHexString(mark)), mark);
+    }
+
+    /** Returns what is not restricted on this node; nothing if all is. */
+    public List<String> gaps() {
+        return Stream.concat(
+                        config.mode() == SandboxConfig.Mode.OFF
+                                ? Stream.of("any access: node.sandbox is off")
+                                : Kernel.LANDLOCK.gaps().stream(),
+                        Stream.of("processor time, and bursts of memory or processes: the node may not use cgroups")
+                                .filter(_ -> Kernel.CGROUPS.parents().isEmpty()))
+                .toList();
+    }
+
+    Child start(Sandbox sandbox, ProcessBuilder builder) throws IOException {
+        try {
+            Refusal.unless(
+                    config.mode() != SandboxConfig.Mode.REQUIRED || Kernel.LANDLOCK.scopes() != 0,
+                    "node.sandbox is required, but the kernel does not restrict "
+                            + String.join("; ", Kernel.LANDLOCK.gaps()));
+            if (config.mode() != SandboxConfig.Mode.OFF) {
+                builder.environment()
+                        .entrySet()
+                        .removeIf(each -> !sandbox.variables.contains(each.getKey())
+                                && Machine.variable(each.getKey()).equals(Optional.of(each.getValue())));
+            }
+            Optional<Cgroups.Group> cgroup = IS_SUPPORTED ? limit(sandbox) : Optional.empty();
+            if (IS_SUPPORTED) {
+                builder.command(Stream.concat(launcher(sandbox, cgroup).stream(), builder.command().stream())
+                        .toList());
+            } else if (sandbox.leadsSession) {
+                builder.command().addFirst("setsid");
+            }
+            Child child = new Child(builder.start(), sandbox, cgroup, this);
+            CompletableFuture<?> watcher = Tasks.run(child::watch);
+            watchers.put(child, watcher);
+            watcher.whenComplete((_, _) -> watchers.remove(child));
+            return child;
+        } catch (IOException | RuntimeException e) {
+            sandbox.discard();
+            throw e;
+        }
+    }
+
+    /** A cgroup also counts the page cache, so its limit is above the one that the node measures. */
+    private Optional<Cgroups.Group> limit(Sandbox sandbox) throws IOException {
+        long most = config.memoryMax() > 0 ? config.memoryMax() : Kernel.MEMORY_BYTES / 4 * 3;
+        sandbox.memory(Math.min(sandbox.memoryBytes, most));
+        long bytes = sandbox.cachesFiles ? most : sandbox.memoryBytes;
+        return Kernel.CGROUPS.create(bytes + bytes / 8 + CGROUP_HEADROOM_BYTES, sandbox.tasks, sandbox.cpus);
+    }
+
+    private List<String> launcher(Sandbox sandbox, Optional<Cgroups.Group> cgroup) {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        command.addAll(LAUNCHER_OPTIONS);
+        command.addAll(List.of("-cp", locationOf(SandboxMain.class).toString(), SandboxMain.class.getName()));
+        BiConsumer<String, Object> option = (name, value) -> command.addAll(List.of(name, value.toString()));
+        option.accept("parent", ProcessHandle.current().pid());
+        option.accept("leads", sandbox.leadsSession ? "session" : "group");
+        option.accept("nice", NICENESS);
+        option.accept("mark", sandbox.mark);
+        Landlock kernel = Kernel.LANDLOCK;
+        if (config.mode() != SandboxConfig.Mode.OFF && kernel.isUsable()) {
+            long ports = kernel.portRights() & (sandbox.connectsAnywhere ? Landlock.BIND : ~0L);
+            option.accept("ruleset", kernel.fileRights() + ":" + ports + ":" + kernel.scopes());
+            Stream.of(system(), rules.of(sandbox.paths))
+                    .forEach(each -> each.forEach(
+                            (path, rights) -> option.accept("path", (rights & kernel.fileRights()) + ":" + path)));
+            Map.of(Landlock.BIND, sandbox.bindPorts, Landlock.CONNECT, sandbox.connectPorts)
+                    .forEach((right, all) -> all.stream()
+                            .filter(_ -> (ports & right) != 0)
+                            .forEach(port -> option.accept("port", right + ":" + port)));
+        }
+        // These come last, so that the launcher's own memory and threads count as little as possible.
+        cgroup.ifPresentOrElse(
+                group -> group.entrances().forEach(file -> option.accept("cgroup", file)),
+                () -> option.accept("tasks", Kernel.TASKS_MAX));
+        command.add("--");
+        return command;
+    }
+
+    /** Found only once, so that a child cannot add a file for its next start by making it public. */
+    private synchronized Map<Path, Long> system() {
+        if (system == null) {
+            system = rules.system();
+        }
+        return system;
+    }
+
+    /** A child may have left folders without permissions, or may still swap one for a link. Unlike the node's own code, {@code rm} copes with both. */
+    static void delete(Path folder) {
+        try {
+            if (Machine.disk().exists(folder)
+                    && new ProcessBuilder("sh", "-c", DELETE, "sh", folder.toString())
+                                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                                    .start()
+                                    .waitFor()
+                            != 0) {
+                LOG.warn("Failed to delete {}", folder);
+            }
+        } catch (IOException e) {
+            LOG.warn("Failed to delete {}: {}", folder, e.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits until the children, which their components have stopped, have been cleaned up. */
+    @Override
+    public void close() {
+        CompletableFuture.allOf(watchers.values().toArray(CompletableFuture<?>[]::new))
+                .orTimeout(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+                .exceptionally(_ -> null)
+                .join();
+    }
+
+    /** A file that cannot be read is left to the child, which reports what it lacks. */
+    void refresh(Path copy, Path original) {
+        try {
+            byte[] content = disk.read(original);
+            if (!disk.exists(copy) || !Arrays.equals(content, disk.read(copy))) {
+                disk.replace(copy, content);
+            }
+        } catch (UncheckedIOException e) {
+            LOG.debug("Failed to copy {}", original, e);
+        }
+    }
+
+    /** Returns the jar or the folder of a class. */
+    private static Path locationOf(Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}
