@@ -32,6 +32,9 @@ final class Controller {
     private static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Duration PLACEMENT_INTERVAL = Duration.ofSeconds(2);
 
+    /** In a switchover, the successor gets this long besides the failover timeout: it may have to start its server. */
+    private static final Duration SUCCESSOR_START = Duration.ofSeconds(5);
+
     /** How often nodes are asked for their versions while the members are unchanged. */
     private static final Duration VERSIONS_TTL = Duration.ofSeconds(30);
 
@@ -146,7 +149,9 @@ final class Controller {
                                 standbys,
                                 old.standbys.equals(standbys) ? old.standbysChanged : now));
         Set<Coordinator.Timeout> expired = EnumSet.noneOf(Coordinator.Timeout.class);
-        if (now - current.primarySeen > host.config().failoverTimeout().toNanos()
+        boolean awaitsSuccessor = !topology.elected() && !topology.successor().isEmpty();
+        Duration timeout = host.config().failoverTimeout().plus(awaitsSuccessor ? SUCCESSOR_START : Duration.ZERO);
+        if (now - current.primarySeen > timeout.toNanos()
                 || !cluster.nodes(member -> topology.isPrimaryOn(member.node().name()) && cluster.isDown(member))
                         .isEmpty()) {
             expired.add(Coordinator.Timeout.PRIMARY);

@@ -79,12 +79,13 @@ public final class Standby {
         }
         server.apply(fenced(database));
         server.sql().rows("SELECT pg_wal_replay_resume()");
-        if (!server.sql().holds(IDLE)) {
-            return Optional.empty();
-        }
+        return server.sql().holds(IDLE) ? Optional.of(position()) : Optional.empty();
+    }
+
+    private Position position() {
         try (SqlSession replication = new SqlSession(server.data().socket(), "postgres", true, Server.QUERY_TIMEOUT)) {
             List<String> system = replication.rows("IDENTIFY_SYSTEM").getFirst();
-            return Optional.of(new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2))));
+            return new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2)));
         }
     }
 
@@ -100,11 +101,11 @@ public final class Standby {
         try (SqlSession primary = new SqlSession(server.data().upstreamSocket(), "postgres", false, UPSTREAM_TIMEOUT)) {
             long flushed = Position.parseLsn(primary.value("SELECT pg_current_wal_flush_lsn()"));
             List<String> segments = primary.values("SELECT name FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'");
-            return server.sql().holds(IDLE)
-                    && hasGap(
-                            segments,
-                            Position.parseLsn(server.sql().value("SELECT pg_last_wal_replay_lsn()")),
-                            flushed);
+            if (!server.sql().holds(IDLE)) {
+                return false;
+            }
+            long replayed = Position.parseLsn(server.sql().value("SELECT pg_last_wal_replay_lsn()"));
+            return hasGap(segments, new Position(position().timeline(), replayed), flushed);
         } catch (PostgresException _) {
             // The server logs the line again at its next attempt.
             return false;
@@ -112,8 +113,10 @@ public final class Standby {
     }
 
     /** Whether a segment between two positions is missing. The oldest one does not tell, since a segment stays until it is archived. */
-    static boolean hasGap(List<String> segments, long from, long to) {
+    static boolean hasGap(List<String> segments, Position replayed, long to) {
+        long from = replayed.lsn();
         Set<Long> starts = segments.stream()
+                .filter(name -> Long.parseLong(name.substring(0, 8), 16) >= replayed.timeline())
                 .map(name -> Position.parseLsn(name.substring(8, 16) + "/" + name.substring(22) + "000000"))
                 .collect(Collectors.toSet());
         return !LongStream.iterate(from - from % SEGMENT_BYTES, start -> start < to, start -> start + SEGMENT_BYTES)

@@ -22,7 +22,17 @@ class StandbyTest {
         "1/1000000, 1/1000000, false"
     })
     void a_standby_needs_every_segment_from_its_position_to_the_primarys(String replayed, String flushed, boolean gap) {
-        assertThat(Standby.hasGap(SEGMENTS, Position.parseLsn(replayed), Position.parseLsn(flushed)))
+        assertThat(Standby.hasGap(SEGMENTS, new Position(1, Position.parseLsn(replayed)), Position.parseLsn(flushed)))
+                .isEqualTo(gap);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, false", "9, true"})
+    void a_segment_of_an_earlier_timeline_does_not_replace_a_missing_one(long timeline, boolean gap) {
+        List<String> segments = List.of("00000007000000000000000D", "00000009000000000000000E");
+        Position replayed = new Position(timeline, Position.parseLsn("0/D00FAF8"));
+
+        assertThat(Standby.hasGap(segments, replayed, Position.parseLsn("0/E0000A0")))
                 .isEqualTo(gap);
     }
 }
