@@ -31,7 +31,7 @@ public final class ChildJvm {
 
     private ChildJvm() {}
 
-    /** Also lets the sandbox read Java and the node's libraries, and gives it a temporary folder. */
+    /** Returns the command of a child JVM. Its sandbox gets access to Java, the node's libraries and a temporary folder. */
     public static List<String> command(Sandbox sandbox, long heapBytes, List<String> options, Class<?> main) {
         Stream.of("java.home", "java.class.path", "meridian.build")
                 .flatMap(property -> Stream.of(System.getProperty(property, "").split(File.pathSeparator)))

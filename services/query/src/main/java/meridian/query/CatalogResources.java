@@ -160,7 +160,7 @@ final class CatalogResources {
             plan(request, change, view -> views.put(view.name(), view));
         }
 
-        /** Plans the query with the caller's permissions. Whoever changes what the view reveals becomes its owner. */
+        /** Plans the query with the caller's permissions. A user who changes what the view reveals becomes its owner. */
         private void plan(Request request, Change<ViewSpec> change, Consumer<QueryApi.View> planned) {
             String name = change.name();
             String sql = change.wanted().sql();

@@ -53,7 +53,7 @@ final class ProcessTable {
                             .orElse(0);
         }
 
-        /** As above, with only its share of the pages that it has inherited from its parent. This takes much longer. */
+        /** Returns the process's anonymous memory, with only its share of inherited pages. It is slow to measure. */
         long proportionalBytes() {
             long bytes = kibibytes(read(PROC.resolve(pid + "/smaps_rollup")), "Pss_Anon:") << 10;
             return bytes > 0 ? bytes : anonymousBytes();

@@ -56,7 +56,7 @@ public final class Sandboxes implements AutoCloseable {
     private final Map<Child, CompletableFuture<?>> watchers = new ConcurrentHashMap<>();
     private @Nullable Map<Path, Long> system;
 
-    /** What the process finds out once, for all its nodes. */
+    /** Holds the kernel's features and limits, which are read once for all nodes in this JVM. */
     private static final class Kernel {
         static final Landlock LANDLOCK = IS_SUPPORTED ? Landlock.ofKernel() : new Landlock(0);
         static final Cgroups CGROUPS = Cgroups.find(

@@ -107,7 +107,7 @@ public final class Shell {
                 () -> confine(sandboxes.create("postgres")).start(builder).process(), pipe);
     }
 
-    /** As {@link #run}, without the time that a sandbox takes to start. Only for programs that run nothing from the folder, such as {@code mv}. */
+    /** Runs a script without a sandbox, which is faster. Use it only for programs that execute nothing from the folder, such as {@code mv}. */
     public String runUnconfined(String script, String... arguments) {
         return pipeUnconfined(Shell::output, script, arguments);
     }
