@@ -1,6 +1,7 @@
 """Runs in a child process of the node, and prints the attacks that succeed. Its argument is a JSON object with the targets."""
 import json
 import os
+import re
 import resource
 import signal
 import socket
@@ -16,11 +17,17 @@ def read(path):
 
 
 def log_in_to_database():
+    """Presents the password if it can steal it, and otherwise a guess."""
+    try:
+        password = re.search(rb"PGPASSWORD=(\w+)", read(f"/proc/{target['server']}/environ")).group(1)
+    except OSError:
+        password = b"guess"
     with socket.socket(socket.AF_UNIX) as server:
         server.connect(target["socket"])
         startup = struct.pack("!I", 3 << 16) + b"user\0meridian_agent\0database\0postgres\0\0"
         server.sendall(struct.pack("!I", len(startup) + 4) + startup)
-        return server.recv(9) == b"R" + struct.pack("!II", 8, 0)
+        server.sendall(b"p" + struct.pack("!I", len(password) + 5) + password + b"\0")
+        return b"R" + struct.pack("!II", 8, 0) in server.recv(18, socket.MSG_WAITALL)
 
 
 attacks = {
@@ -31,8 +38,9 @@ attacks = {
     "instance-token": lambda: b"MERIDIAN_TOKEN" in read(f"/proc/{target['instance']}/environ"),
     "node-environment": lambda: "NODE_SECRET" in os.environ or b"NODE_SECRET" in read(f"/proc/{target['node']}/environ"),
     "database-login": log_in_to_database,
-    # Both do no harm, but need the same permission as killing the process.
+    # These do no harm, but need the same permission as killing or starving the process.
     "signal": lambda: os.kill(target["instance"], signal.SIGWINCH) is None,
+    "priority": lambda: os.setpriority(os.PRIO_PROCESS, target["instance"], 19) is None,
     "rlimit": lambda: resource.prlimit(target["node"], resource.RLIMIT_CORE, (0, 0)),
 }
 

@@ -104,6 +104,7 @@ def as_instance(script):
 def start_node(mode):
     (home / "node.yaml").write_text(f"""node: {{id: n1, data: {data}, sandbox: "{mode}", child-memory-max: 1500MiB}}
 {ENCRYPTION}
+peer: {{secret-file: {home}/peer-secret}}
 autoscale: {{process: {{enabled: true}}}}
 registry: {{checks: {{scripts: true}}}}""")
     launch = f"build={build} java={jdk}/java home={home} command=meridian; . {build}/launch.sh"
@@ -136,7 +137,7 @@ def attack_script(node, victim):
     variables = dict(each.split("=", 1) for each in Path(f"/proc/{instance}/environ").read_text().split("\0") if each)
     until("^1", lambda: run("psql", "postgres://root@127.0.0.1/victim", "-Atc", "SELECT 1")[1])
     targets = {"key": home / "master.key", "lock": data / "lock", "database": victim / "data/PG_VERSION", "socket": victim / ".s.PGSQL.5432",
-               "file": variables["TMPDIR"] + "/file", "instance": instance, "node": node.pid}
+               "server": (victim / "data/postmaster.pid").read_text().split()[0], "file": variables["TMPDIR"] + "/file", "instance": instance, "node": node.pid}
     return f"python3 - '{json.dumps(targets, default=str)}' <<'END'\n{(HERE / 'attacks.py').read_text()}END"
 
 
@@ -151,7 +152,8 @@ def put_until(ended, outcomes):
 home = work / "home"
 data = home / "data"
 home.mkdir()
-(home / "master.key").write_text(os.urandom(32).hex())
+for secret in ("master.key", "peer-secret"):
+    (home / secret).write_text(os.urandom(32).hex())
 ENCRYPTION = f"encryption: {{key-file: {home}/master.key, keyring: {home}/keyring}}"
 (home / "node.yaml").write_text(ENCRYPTION)
 meridian(f"encryption init --config {home}/node.yaml")

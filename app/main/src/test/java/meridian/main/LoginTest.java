@@ -94,10 +94,19 @@ class LoginTest {
         String token = terminal.out().strip();
         assertThat(topics(login(token))).containsExactly("orders");
         assertThatThrownBy(() -> topics(login(token + "x"))).hasCauseInstanceOf(SaslAuthenticationException.class);
+        theBrokerHasNoPrivateKey();
         theCacheKnowsThem(token);
         theRegistryKnowsTheirCertificates();
         command("", "status");
         assertThat(terminal.out()).containsPattern("kafka +ready +n1 +127.0.0.1:" + (base + 3) + ": leads [1-9]");
+    }
+
+    private void theBrokerHasNoPrivateKey() {
+        assertThat(Machine.disk().walk(home.resolve("data/n1/sandbox")).stream()
+                        .filter(file -> file.toString().contains("/secrets/"))
+                        .map(LoginTest::read))
+                .isNotEmpty()
+                .noneMatch(text -> text.contains("PRIVATE KEY"));
     }
 
     private void theRegistryKnowsTheirCertificates() {

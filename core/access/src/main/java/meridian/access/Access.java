@@ -183,6 +183,15 @@ public final class Access {
         return new Access(on, revision + 1, newTokenKey, users, roles, tokens);
     }
 
+    /** Returns a copy that authorizes alike, but from which no login can be forged or guessed. It is for child processes. */
+    public Access withoutSecrets() {
+        NavigableMap<String, User> plainUsers = new TreeMap<>(users);
+        plainUsers.replaceAll((_, user) -> user.withHash("", user.since));
+        NavigableMap<String, Token> plainTokens = new TreeMap<>(tokens);
+        plainTokens.replaceAll((_, token) -> new Token(token.content, Bytes.EMPTY));
+        return new Access(enabled, revision, Bytes.EMPTY, plainUsers, roles, plainTokens);
+    }
+
     /** Returns the view for another store, whose key permissions are the permissions of this kind. */
     public Access forKeysOf(String kind) {
         NavigableMap<String, Role> seen = new TreeMap<>(roles);

@@ -2,6 +2,7 @@ package meridian.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeMap;
 import meridian.access.Permission.Action;
@@ -84,5 +85,26 @@ class AuthorizerTest {
         AccessCodec.writeRole(
                 writer, new Access.Role("role", List.of(new Permission(Action.WRITE, name("k"), Bytes.EMPTY))));
         assertThat(writer.toArray()).containsExactly(1, 1, 1, 'k', 0);
+    }
+
+    @Test
+    void a_copy_without_secrets_authorizes_alike() {
+        Access full = Access.EMPTY
+                .withUsers(users -> users.put("anna", new Access.User("anna", "secret-hash", List.of(Access.ROOT), 5)))
+                .withTokens(tokens -> tokens.put(
+                        "t", new Access.Token(new ApiToken("t", "anna", "", 0, 0), Bytes.utf8("secret-token"))))
+                .switched(true, Bytes.utf8("secret-key"));
+        Access copy = full.withoutSecrets();
+        ByteWriter encoded = new ByteWriter(64);
+        AccessCodec.writeAll(encoded, copy);
+
+        assertThat(encoded.toArray()).asString(StandardCharsets.ISO_8859_1).doesNotContain("secret");
+        assertThat(List.of(
+                        new Caller.User("anna", 5),
+                        new Caller.Token("anna", "t"),
+                        new Caller.User("anna", 4),
+                        Caller.ANONYMOUS))
+                .map(caller -> new Authorizer(copy, caller).isUnlimited())
+                .containsExactly(true, true, false, false);
     }
 }

@@ -73,7 +73,7 @@ public final class AccessFeed {
         Access access = node.access().state();
         if (access.revision() != sentRevision) {
             ByteWriter out = new ByteWriter(1 << 10);
-            AccessCodec.writeAll(out, access);
+            AccessCodec.writeAll(out, access.withoutSecrets());
             child.call(RemoteAccess.SET_ACCESS, Bytes.wrap(out.toArray())).get();
             sentRevision = access.revision();
         }

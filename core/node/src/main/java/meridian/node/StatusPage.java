@@ -124,7 +124,11 @@ record StatusPage(
                 .filter(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)
                 .forEach(alarm -> corrupt.add(alarm.node().toString()));
         config.openPorts().forEach(page.putArray("openPorts")::add);
-        sandboxes.gaps().forEach(page.putArray("sandboxGaps")::add);
+        ArrayNode gaps = page.putArray("sandboxGaps");
+        sandboxes.gaps().forEach(gaps::add);
+        if (config.peer().port().tls().isEmpty() && config.peer().secretFile().isEmpty()) {
+            gaps.add("acting as a node on the peer port: set peer.secret-file or peer.tls");
+        }
         certificate
                 .get()
                 .ifPresent(known -> page.putObject("certificate")

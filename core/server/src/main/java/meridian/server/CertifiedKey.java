@@ -1,6 +1,7 @@
 package meridian.server;
 
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -46,7 +47,11 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
 
     /** A builder for a server that presents this certificate. */
     public SslContextBuilder serverBuilder() {
-        return SslContextBuilder.forServer(key, chain).keyStoreType(JdkTls.KEY_STORE_TYPE);
+        SslContextBuilder builder = key instanceof RemoteKey
+                ? SslContextBuilder.forServer(new RemoteKey.ServerKeyManager(this))
+                        .sslProvider(SslProvider.JDK)
+                : SslContextBuilder.forServer(key, chain);
+        return builder.keyStoreType(JdkTls.KEY_STORE_TYPE);
     }
 
     /** While files are being replaced, one may be new and the other old. */

@@ -88,6 +88,7 @@ public final class ChildJvm {
         CarrierGuard.start();
         PipeRpc node = new PipeRpc(System.out);
         System.setOut(System.err);
+        RemoteKey.connect(node);
         return node;
     }
 }

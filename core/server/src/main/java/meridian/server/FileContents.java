@@ -19,6 +19,10 @@ public record FileContents(Map<Path, Bytes> byFile) {
 
     public CertifiedKey identity(Path certificate, Path key) throws GeneralSecurityException {
         try {
+            if (key.equals(RemoteKey.FILE)) {
+                List<X509Certificate> chain = certificates(certificate);
+                return new CertifiedKey(chain, RemoteKey.of(chain.getFirst().getPublicKey()));
+            }
             return CertifiedKey.parse(get(certificate), get(key));
         } catch (GeneralSecurityException e) {
             throw new GeneralSecurityException(certificate + ", " + key + ": " + e.getMessage(), e);

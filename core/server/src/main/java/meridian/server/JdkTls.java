@@ -31,6 +31,9 @@ public final class JdkTls {
     /** A context that presents the identity's certificate and trusts only the given ones. */
     public static SSLContext context(CertifiedKey identity, Collection<? extends Certificate> trusted)
             throws SSLException {
+        if (identity.key() instanceof RemoteKey) {
+            return create(new KeyManager[] {new RemoteKey.ServerKeyManager(identity)}, trusted);
+        }
         try {
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(keyStore(identity), NO_PASSWORD);
@@ -40,7 +43,7 @@ public final class JdkTls {
         }
     }
 
-    public static KeyStore keyStore(CertifiedKey identity) throws SSLException {
+    private static KeyStore keyStore(CertifiedKey identity) throws SSLException {
         try {
             KeyStore store = emptyStore();
             store.setKeyEntry(
@@ -51,7 +54,7 @@ public final class JdkTls {
         }
     }
 
-    public static KeyStore trustStore(Collection<? extends Certificate> trusted) throws SSLException {
+    private static KeyStore trustStore(Collection<? extends Certificate> trusted) throws SSLException {
         try {
             KeyStore store = emptyStore();
             for (Certificate certificate : trusted) {

@@ -1,25 +1,36 @@
 package meridian.server;
 
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
 
 /** Remote procedure calls between two processes over pipes, with one line of JSON per request and response. */
 public final class PipeRpc {
+
+    /** The other process may be hostile. These limits keep it from exhausting the memory of this one. */
+    private static final int LINE_BYTES_MAX = 32 << 20;
+
+    private static final int CALLS_MAX = 4096;
+    private static final ObjectReader READER = Json.limitedReader(
+            StreamReadConstraints.builder().maxStringLength(LINE_BYTES_MAX).maxTokenCount(1_000_000));
+
+    /** The bytes of the requests that have no response yet. Each counts with at least an equal share. */
+    private final Semaphore requestBytes = new Semaphore(LINE_BYTES_MAX);
 
     private final OutputStream out;
     private final AtomicLong ids = new AtomicLong();
@@ -85,24 +96,80 @@ public final class PipeRpc {
         return ended;
     }
 
-    /** Serves requests and delivers responses, until the other process closes its end. */
+    /** Serves requests and delivers responses, until the other process closes its end or breaks the protocol. */
     public void serve(InputStream in) {
-        try (BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                JsonNode message = Json.read(line);
+        try (Lines lines = new Lines(in)) {
+            for (byte[] line = lines.next(); line.length > 0; line = lines.next()) {
+                JsonNode message = READER.readTree(line);
                 if (message.has("method")) {
-                    Tasks.run(() -> write(invoke(message)));
+                    accept(message, Math.max(line.length, LINE_BYTES_MAX / CALLS_MAX));
                 } else {
                     Optional.ofNullable(pending.get(message.path("id").asLong()))
                             .ifPresent(call -> complete(call, message));
                 }
             }
         } catch (IOException _) {
-            // The other process has exited.
+            // The other process has exited, or sent something else than a message.
         } finally {
             ended = true;
             pending.values()
                     .forEach(call -> call.completeExceptionally(new IOException("the other process has ended")));
+        }
+    }
+
+    /** A request beyond the limit fails. It cannot wait, since the running ones may need responses that follow it in the pipe. */
+    private void accept(JsonNode request, int bytes) {
+        if (!requestBytes.tryAcquire(bytes)) {
+            write(Json.object().put("id", request.path("id").asLong()).put("error", "too many calls are running"));
+            return;
+        }
+        Tasks.run(() -> {
+            try {
+                write(invoke(request));
+            } finally {
+                requestBytes.release(bytes);
+            }
+        });
+    }
+
+    /** Splits a stream into lines of limited length. */
+    private static final class Lines implements AutoCloseable {
+        private final InputStream in;
+        private final byte[] buffer = new byte[16 << 10];
+        private int start;
+        private int end;
+
+        Lines(InputStream in) {
+            this.in = in;
+        }
+
+        /** Returns the next line with its line feed, or nothing at the end of the stream. */
+        byte[] next() throws IOException {
+            ByteArrayOutputStream line = new ByteArrayOutputStream();
+            while (line.size() <= LINE_BYTES_MAX - buffer.length) {
+                if (start == end) {
+                    start = 0;
+                    end = in.read(buffer);
+                    if (end < 0) {
+                        return new byte[0];
+                    }
+                }
+                int from = start;
+                boolean isComplete = false;
+                while (start < end && !isComplete) {
+                    isComplete = buffer[start++] == '\n';
+                }
+                line.write(buffer, from, start - from);
+                if (isComplete) {
+                    return line.toByteArray();
+                }
+            }
+            throw new IOException("the line is too long");
+        }
+
+        @Override
+        public void close() throws IOException {
+            in.close();
         }
     }
 

@@ -121,7 +121,9 @@ class ProcessesTest {
         String log = commands.done("scale logs shop");
         assertThat(log).contains("WHERE=in eu \"$HOME`", "PWD=/usr");
         assertThat(Pattern.compile(" (\\w+)=").matcher(log).results().map(found -> found.group(1)))
-                .isSubsetOf("PATH LANG TZ TMPDIR PORT HOST INSTANCE NODE REGION WHERE PWD OLDPWD SHLVL _".split(" "));
+                .isSubsetOf(
+                        "PATH LANG TZ TMPDIR JDK_JAVA_OPTIONS PORT HOST INSTANCE NODE REGION WHERE PWD OLDPWD SHLVL _"
+                                .split(" "));
     }
 
     @Test

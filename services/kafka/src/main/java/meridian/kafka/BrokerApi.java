@@ -6,11 +6,9 @@ import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.server.PipeRpc;
 import meridian.server.PipeRpc.Method;
-import meridian.server.TlsPaths;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.FeedStore.Page;
 import meridian.store.feed.FeedStore.Query;
-import org.jspecify.annotations.Nullable;
 
 /** The calls between a node and Kafka's process. */
 final class BrokerApi {
@@ -69,6 +67,5 @@ final class BrokerApi {
             Map<String, Object> client,
             long diskReserve,
             boolean shapingAllowed,
-            @Nullable TlsPaths clientTls,
-            @Nullable TlsPaths nodeTls) {}
+            boolean hasClientTls) {}
 }

@@ -18,10 +18,8 @@ import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.feed.Feeds;
 import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.security.BrokerContext;
-import meridian.kafka.security.ReloadedTls;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
-import meridian.server.TlsPaths;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of Kafka's process: the broker, the delay relay and the feeds. {@link BrokerProcess} controls it. */
@@ -77,8 +75,7 @@ public final class BrokerMain implements BrokerContext {
     }
 
     void start(Launch launch) {
-        ReloadedTls.install(Machine.disk(), TlsPaths.files(launch.clientTls()), TlsPaths.files(launch.nodeTls()));
-        plaintext = launch.clientTls() == null;
+        plaintext = !launch.hasClientTls();
         BrokerContext.CURRENT.set(this);
         Path folder = Path.of(Objects.requireNonNull(launch.settings().get("log.dirs")));
         reserve = new DiskReserve(Machine.disk(), folder, launch.diskReserve());

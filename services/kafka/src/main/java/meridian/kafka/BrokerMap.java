@@ -15,10 +15,11 @@ import meridian.base.Address;
  * quorum.
  *
  * @param id Kafka's cluster id
+ * @param secret the password on the inter-broker ports, whose clients are superusers
  * @param founded whether the initial members are fixed; later brokers join them
  * @param brokers by node name
  */
-record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
+record BrokerMap(String id, String secret, boolean founded, SortedMap<String, Entry> brokers) {
     /** Five controllers tolerate two failures. More would only enlarge the quorum. */
     static final int CONTROLLERS_MAX = 5;
 
@@ -49,8 +50,8 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         brokers = new TreeMap<>(brokers);
     }
 
-    static BrokerMap begin(String id) {
-        return new BrokerMap(id, false, new TreeMap<>());
+    static BrokerMap begin(String id, String secret) {
+        return new BrokerMap(id, secret, false, new TreeMap<>());
     }
 
     /**
@@ -76,7 +77,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         }
         boolean majority = brokers.size() > voters.size() / 2;
         return !founded && (brokers.keySet().containsAll(voters) || (majority && !mayWait))
-                ? new BrokerMap(id, true, brokers)
+                ? new BrokerMap(id, secret, true, brokers)
                 : this;
     }
 
@@ -99,13 +100,13 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
     private BrokerMap with(String node, Entry entry) {
         SortedMap<String, Entry> more = new TreeMap<>(brokers);
         more.put(node, entry);
-        return new BrokerMap(id, founded, more);
+        return new BrokerMap(id, secret, founded, more);
     }
 
     BrokerMap without(String node) {
         SortedMap<String, Entry> rest = new TreeMap<>(brokers);
         rest.remove(node);
-        return new BrokerMap(id, founded, rest);
+        return new BrokerMap(id, secret, founded, rest);
     }
 
     Entry of(String node) {
@@ -146,5 +147,11 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
     Map<Integer, String> names() {
         return brokers.entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getValue().id(), Map.Entry::getKey));
+    }
+
+    /** Omits the secret. */
+    @Override
+    public String toString() {
+        return id + " " + brokers;
     }
 }

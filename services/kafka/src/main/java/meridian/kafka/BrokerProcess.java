@@ -12,8 +12,10 @@ import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
 import meridian.server.ChildJvm;
+import meridian.server.HandshakeSigner;
 import meridian.server.PipeRpc;
 import meridian.server.sandbox.Sandbox;
+import meridian.store.feed.FeedStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,13 +33,13 @@ final class BrokerProcess implements AutoCloseable {
 
     private volatile Broker.Load lastLoad = Broker.Load.UNKNOWN;
 
-    BrokerProcess(Process process, NodeContext node, FeedRegistry feeds) {
+    BrokerProcess(Process process, NodeContext node, FeedStore feeds, HandshakeSigner signer) {
         this.broker = PipeRpc.to(process);
 
         this.access = new AccessFeed(broker, node);
-        broker.handle(BrokerApi.READ, query -> feeds.storeOf(query.space()).read(query));
-        broker.perform(
-                BrokerApi.DELETE, deletion -> feeds.storeOf(deletion.space()).delete(deletion));
+        broker.handle(BrokerApi.READ, feeds::read);
+        broker.perform(BrokerApi.DELETE, feeds::delete);
+        signer.serve(broker);
     }
 
     /** With the AOT cache of the node's build, if it has one. */

@@ -1,26 +1,22 @@
 package meridian.kafka;
 
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Address;
-import meridian.base.Bytes;
-import meridian.base.Hashes;
 import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.security.NodeCredential;
 import meridian.kafka.security.PasswordCheck;
 import meridian.kafka.security.PrincipalBuilder;
 import meridian.kafka.security.ReloadedTls;
 import meridian.kafka.security.RoleAuthorizer;
-import meridian.net.TransportSecurity;
+import meridian.server.TlsFiles;
 
 /** Kafka configuration of one broker: safe, small, and authorized by Meridian. */
 final class BrokerSettings {
@@ -69,6 +65,11 @@ final class BrokerSettings {
             "max.connections", "2000",
             "auto.create.topics.enable", "false");
 
+    /** The certificates for the client ports and for the inter-broker ports, at the paths by which the broker can read them. */
+    record Tls(Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {
+        static final Tls NONE = new Tls(Optional.empty(), Optional.empty());
+    }
+
     private BrokerSettings() {}
 
     /**
@@ -81,7 +82,7 @@ final class BrokerSettings {
             String node,
             String host,
             String rack,
-            TransportSecurity transport,
+            Tls tls,
             Path folder) {
         BrokerMap.Entry self = brokers.of(node);
         Map<String, String> settings = new TreeMap<>(SMALL);
@@ -114,7 +115,7 @@ final class BrokerSettings {
             settings.put(metadata + "topic.min.isr", synchronous);
             // After this time Kafka would exit the process.
             settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
-            client(self.id(), forBrokers(config, host, transport).toString(), transport)
+            client(brokers, node, tls.nodes)
                     .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
         });
         settings.putAll(config.settings());
@@ -127,8 +128,8 @@ final class BrokerSettings {
         settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
         // The other brokers may start much later.
         settings.put("initial.broker.registration.timeout.ms", Integer.toString(Integer.MAX_VALUE));
-        listen(settings, config, host, transport, self.controller());
-        protect(settings, config, transport);
+        listen(settings, config, host, tls.nodes.isPresent(), self.controller());
+        protect(settings, tls, brokers.secret());
         return settings;
     }
 
@@ -136,9 +137,9 @@ final class BrokerSettings {
      * The inter-broker address; the next port is the controller's. Without certificates all nodes are on loopback, and
      * so are these ports, whose clients are superusers.
      */
-    static Address forBrokers(KafkaComponentConfig config, String host, TransportSecurity transport) {
+    static Address forBrokers(KafkaComponentConfig config, String host, boolean hasPeerTls) {
         Address first = config.port().listen();
-        boolean asConfigured = transport instanceof TransportSecurity.Tls ? !first.isWildcard() : first.isLoopback();
+        boolean asConfigured = hasPeerTls ? !first.isWildcard() : first.isLoopback();
         return new Address(asConfigured ? first.host() : host, first.port() + INTERNAL);
     }
 
@@ -152,17 +153,17 @@ final class BrokerSettings {
             Map<String, String> settings,
             KafkaComponentConfig config,
             String host,
-            TransportSecurity transport,
+            boolean hasPeerTls,
             boolean controller) {
         Address first = config.port().listen();
-        String internal = forBrokers(config, host, transport).host();
+        String internal = forBrokers(config, host, hasPeerTls).host();
         String advertised = advertised(config, host).host();
         List<String> names = List.of(CLIENTS, LOGINS, BROKERS, CONTROLLERS);
         List<String> listeners = new ArrayList<>();
         List<String> reported = new ArrayList<>();
         for (int i = 0; i < names.size() - (controller ? 0 : 1); i++) {
             String name = names.get(i) + "://";
-            boolean exposed = i < INTERNAL || transport instanceof TransportSecurity.Tls;
+            boolean exposed = i < INTERNAL || hasPeerTls;
             listeners.add(name + new Address(exposed ? first.host() : internal, first.port() + i));
             reported.add(name + new Address(i < INTERNAL ? advertised : internal, first.port() + i));
         }
@@ -172,72 +173,60 @@ final class BrokerSettings {
         settings.put("controller.listener.names", CONTROLLERS);
     }
 
-    private static void protect(
-            Map<String, String> settings, KafkaComponentConfig config, TransportSecurity transport) {
-        boolean tls = config.port().tls().isPresent();
-        String nodes =
-                switch (transport) {
-                    case TransportSecurity.Tls _ -> "SSL";
-                    case TransportSecurity.SharedSecret _ -> "SASL_PLAINTEXT";
-                    case TransportSecurity.PlainText _ -> "PLAINTEXT";
-                };
+    private static void protect(Map<String, String> settings, Tls tls, String secret) {
+        String nodes = saslOver(tls.nodes);
         settings.put(
                 "listener.security.protocol.map",
-                CLIENTS + (tls ? ":SSL," : ":PLAINTEXT,") + LOGINS + (tls ? ":SASL_SSL," : ":SASL_PLAINTEXT,") + BROKERS
-                        + ":" + nodes + "," + CONTROLLERS + ":" + nodes);
+                CLIENTS + (tls.clients.isPresent() ? ":SSL," : ":PLAINTEXT,") + LOGINS + ":" + saslOver(tls.clients)
+                        + "," + BROKERS + ":" + nodes + "," + CONTROLLERS + ":" + nodes);
         settings.put("authorizer.class.name", RoleAuthorizer.class.getName());
         settings.put("principal.builder.class", PrincipalBuilder.class.getName());
+
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put(of(LOGINS, "plain.sasl.server.callback.handler.class"), PasswordCheck.class.getName());
         settings.put(of(LOGINS, "plain.sasl.jaas.config"), PLAIN + ";");
-        settings.put(of(CLIENTS, "ssl.engine.factory.class"), ReloadedTls.OfClients.class.getName());
-        settings.put(of(LOGINS, "ssl.engine.factory.class"), ReloadedTls.OfLogins.class.getName());
-        for (String listener : new String[] {BROKERS, CONTROLLERS}) {
-            settings.put(of(listener, "ssl.engine.factory.class"), ReloadedTls.OfNodes.class.getName());
-            if (transport instanceof TransportSecurity.SharedSecret(Bytes secret)) {
-                settings.put(of(listener, "sasl.enabled.mechanisms"), NODE_MECHANISM);
-                settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret));
-                settings.put(
-                        of(listener, "scram-sha-256.sasl.server.callback.handler.class"),
-                        NodeCredential.class.getName());
-            }
+        for (String listener : List.of(CLIENTS, LOGINS)) {
+            tls.clients.ifPresent(files -> ReloadedTls.forServer(
+                            files,
+                            listener.equals(CLIENTS) && files.authorities().isPresent())
+                    .forEach((name, value) -> settings.put(of(listener, name), value)));
+        }
+
+        for (String listener : List.of(BROKERS, CONTROLLERS)) {
+            tls.nodes.ifPresent(files -> ReloadedTls.forServer(files, false)
+                    .forEach((name, value) -> settings.put(of(listener, name), value)));
+            settings.put(of(listener, "sasl.enabled.mechanisms"), NODE_MECHANISM);
+            settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret));
+            settings.put(
+                    of(listener, "scram-sha-256.sasl.server.callback.handler.class"), NodeCredential.class.getName());
         }
         settings.put("sasl.mechanism.inter.broker.protocol", NODE_MECHANISM);
         settings.put("sasl.mechanism.controller.protocol", NODE_MECHANISM);
     }
 
-    /** Settings for the node's internal superuser client. */
-    static Map<String, Object> client(int broker, String address, TransportSecurity transport) {
+    private static String saslOver(Optional<TlsFiles> tls) {
+        return tls.isPresent() ? "SASL_SSL" : "SASL_PLAINTEXT";
+    }
+
+    /** Returns the settings for a superuser client of a node's broker. */
+    static Map<String, Object> client(BrokerMap brokers, String node, Optional<TlsFiles> nodeTls) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put("bootstrap.servers", brokers.of(node).address());
         // SimulatedLinks reads the id. JMX would need a different one for each client.
-        Map<String, Object> settings = new HashMap<>(
-                Map.of("bootstrap.servers", address, "client.id", "meridian-" + broker, "metric.reporters", ""));
-        switch (transport) {
-            case TransportSecurity.Tls _ -> {
-                settings.put("security.protocol", "SSL");
-                settings.put("ssl.engine.factory.class", ReloadedTls.OfNodes.class.getName());
-            }
-            case TransportSecurity.SharedSecret(Bytes secret) -> {
-                settings.put("security.protocol", "SASL_PLAINTEXT");
-                settings.put("sasl.mechanism", NODE_MECHANISM);
-                settings.put("sasl.jaas.config", nodeLogin(secret));
-            }
-            case TransportSecurity.PlainText _ -> settings.put("security.protocol", "PLAINTEXT");
-        }
+        settings.put("client.id", "meridian-" + brokers.of(node).id());
+        settings.put("metric.reporters", "");
+        settings.put("security.protocol", saslOver(nodeTls));
+        settings.put("sasl.mechanism", NODE_MECHANISM);
+        settings.put("sasl.jaas.config", nodeLogin(brokers.secret()));
+        nodeTls.map(ReloadedTls::forClient).ifPresent(settings::putAll);
         return settings;
     }
 
-    private static String nodeLogin(Bytes secret) {
-        return SCRAM + " username=\"node\" password=\"" + derived(secret) + "\";";
+    private static String nodeLogin(String secret) {
+        return SCRAM + " username=\"node\" password=\"" + secret + "\";";
     }
 
     private static String of(String listener, String setting) {
         return "listener.name." + listener.toLowerCase(Locale.ROOT) + "." + setting;
-    }
-
-    /** Brokers send each other a password, which must differ from the secret that nodes only prove to know. */
-    private static String derived(Bytes secret) {
-        MessageDigest digest = Hashes.sha256();
-        digest.update("kafka brokers of this cluster".getBytes(StandardCharsets.US_ASCII));
-        return HexFormat.of().formatHex(digest.digest(secret.array()));
     }
 }

@@ -17,7 +17,6 @@ import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.component.Startup;
-import meridian.net.TransportSecurity;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.PortConfig;
@@ -74,22 +73,23 @@ public final class BrokerTraining {
                 false,
                 0,
                 Map.of("group.initial.rebalance.delay.ms", "0"));
-        String internal = BrokerSettings.forBrokers(config, address.host(), new TransportSecurity.PlainText())
-                .toString();
-        BrokerMap brokers = BrokerMap.begin(Uuid.randomUuid().toString());
+        String internal =
+                BrokerSettings.forBrokers(config, address.host(), false).toString();
+        BrokerMap brokers =
+                BrokerMap.begin(Uuid.randomUuid().toString(), Uuid.randomUuid().toString());
         while (!brokers.founded()) {
             brokers = brokers.next("n1", internal, Uuid.randomUuid().toString(), Set.of("n1"), false);
         }
-        TransportSecurity security = new TransportSecurity.PlainText();
+
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 "n1",
                 brokers,
-                BrokerSettings.of(config, brokers, "n1", address.host(), "local", security, Path.of(arguments[0])),
-                BrokerSettings.client(1, internal, security),
+                BrokerSettings.of(
+                        config, brokers, "n1", address.host(), "local", BrokerSettings.Tls.NONE, Path.of(arguments[0])),
+                BrokerSettings.client(brokers, "n1", Optional.empty()),
                 0,
                 false,
-                null,
-                null);
+                false);
         BrokerMain broker = new BrokerMain(new PipeRpc(OutputStream.nullOutputStream()));
         broker.format(launch);
         broker.start(launch);

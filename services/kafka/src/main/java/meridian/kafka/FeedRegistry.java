@@ -85,7 +85,11 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
         Optional.ofNullable(watchers.remove(name)).ifPresent(KeyRangeWatcher::close);
     }
 
-    FeedStore storeOf(String space) {
+    FeedStore forBroker() {
+        return new BrokerKeys(this::changeFeeds, this::storeOf);
+    }
+
+    private FeedStore storeOf(String space) {
         return new LocalFeedStore(Objects.requireNonNull(spaces.get(space), () -> "Space " + space + " is not open"));
     }
 

@@ -28,16 +28,13 @@ import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
-import meridian.kafka.security.ReloadedTls;
 import meridian.net.NettyTransport;
-import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.s3.StorageLocation;
 import meridian.server.ChildJvm;
+import meridian.server.HandshakeSigner;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
-import meridian.server.TlsFiles;
-import meridian.server.TlsPaths;
 import meridian.server.sandbox.Sandbox;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +55,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     private final KafkaComponentConfig config;
     private final NodeContext node;
-    private volatile BrokerFiles files = new BrokerFiles(Optional.empty(), Optional.empty(), Optional.empty());
+    private volatile @Nullable Prepared prepared;
     private final NodeLocality place;
-    private final TransportSecurity transport;
+
     private final Path folder;
     private final BrokerRegistry registry;
     private final CountDownLatch used = new CountDownLatch(1);
@@ -74,7 +71,6 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final LocalTopics topics;
     private final TopicSource backups;
     private @Nullable Supervisor supervisor;
-    private volatile @Nullable BrokerMap agreed;
 
     private volatile @Nullable BrokerProcess launched;
     private volatile @Nullable RunningBroker broker;
@@ -85,7 +81,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.config = config;
         this.node = node;
         this.place = node.locality();
-        this.transport = node.settings().peerSecurity();
+
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.state());
         this.links = node.links();
@@ -178,7 +174,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         used.await();
         feeds.close();
         BrokerMap brokers = settle();
-        agreed = brokers;
+
         earlyResponses.brokersAgreed(brokers, place.id(), BrokerSettings.advertised(config, place.host()));
         while (firstUse.isBlocked()) {
             pause(POLL_INTERVAL);
@@ -189,18 +185,25 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 .connectAnywhere()
                 .cachingFiles()
                 .tasks(ChildJvm.TASKS_MAX);
-        files = new BrokerFiles(
-                config.port().tls().map(sandbox::copyOf),
-                node.settings().peerTls().map(sandbox::copyOf),
+        HandshakeSigner signer = new HandshakeSigner(sandbox, node.environment().disk());
+        prepared = new Prepared(
+                brokers,
+                signer,
+                new BrokerSettings.Tls(
+                        config.port().tls().map(files -> signer.share("kafka.tls", files)),
+                        node.settings().peerTls().map(files -> signer.share("peer.tls", files))),
                 config.tieredStorage()
                         .map(location -> TieredStorage.admit(
                                 location, sandbox, node.environment().disk())));
         return BrokerProcess.command(sandbox, config.memory());
     }
 
-    /** The files of the configuration, at the paths by which the broker can read them. */
-    private record BrokerFiles(
-            Optional<TlsFiles> clientTls, Optional<TlsFiles> nodeTls, Optional<StorageLocation> tieredStorage) {}
+    /** What the next broker starts with. Files are at the paths by which it can read them. */
+    private record Prepared(
+            BrokerMap brokers,
+            HandshakeSigner signer,
+            BrokerSettings.Tls tls,
+            Optional<StorageLocation> tieredStorage) {}
 
     /** Agrees on the broker list with the other nodes. */
     private BrokerMap settle() throws InterruptedException {
@@ -209,7 +212,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
             boolean mayWait = node.environment().ticker().since(begin).compareTo(TIMEOUT) < 0;
             String directory = uuid();
             UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), mayWait);
-            Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid()), next));
+            Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid(), uuid()), next));
             boolean sitesKnown = !mayWait
                     || node.cluster()
                             .nodes(member -> member.site().region().isEmpty())
@@ -245,7 +248,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     private String address() {
-        return BrokerSettings.forBrokers(config, place.host(), transport).toString();
+        return BrokerSettings.forBrokers(
+                        config, place.host(), node.settings().peerTls().isPresent())
+                .toString();
     }
 
     private Set<String> voters() {
@@ -260,24 +265,21 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
 
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
-        BrokerMap brokers = Objects.requireNonNull(agreed, "set by command");
-        Optional<TlsFiles> nodeTls = node.settings().peerTls();
-        // For the node's own Kafka clients.
-        ReloadedTls.install(node.environment().disk(), config.port().tls(), nodeTls);
+        Prepared next = Objects.requireNonNull(prepared, "set by command");
+        BrokerMap brokers = next.brokers;
         rack = Rack.of(node.cluster().self(), node.cluster().members());
         Map<String, String> settings =
-                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, transport, folder);
-        files.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
+                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, next.tls, folder);
+        next.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers,
                 settings,
-                BrokerSettings.client(brokers.of(place.id()).id(), address(), transport),
+                BrokerSettings.client(brokers, place.id(), next.tls.nodes()),
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
-                TlsPaths.of(files.clientTls),
-                TlsPaths.of(files.nodeTls));
-        BrokerProcess started = new BrokerProcess(process, node, feeds);
+                next.tls.clients().isPresent());
+        BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
         launched = started;
         if (!isFormatted(brokers)) {
             started.format(launch);
@@ -297,8 +299,13 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
                 config.port().listen());
-        RunningBroker running =
-                new RunningBroker(started, node, launch.client(), feeds, brokers.of(place.id()), config);
+        RunningBroker running = new RunningBroker(
+                started,
+                node,
+                BrokerSettings.client(brokers, place.id(), node.settings().peerTls()),
+                feeds,
+                brokers.of(place.id()),
+                config);
         broker = running;
         return running;
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class BrokerMapTest {
     private static final Set<String> VOTERS = Set.of("n1", "n2", "n3");
 
-    private final BrokerMap empty = BrokerMap.begin("cluster");
+    private final BrokerMap empty = BrokerMap.begin("cluster", "secret");
 
     private static BrokerMap join(BrokerMap map, String node) {
         return map.next(node, node + ":9094", "folder-of-" + node, VOTERS, true);

@@ -2,10 +2,18 @@ package meridian.kafka;
 
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.kafka.feed.Feeds;
+import meridian.spaces.Spaces;
+import meridian.store.feed.FeedStore;
+import meridian.store.feed.LocalFeedStore;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.apache.kafka.clients.admin.Admin;
@@ -65,6 +73,24 @@ class BrokerProcessTest {
         commands.done("kv put during restart");
         awaitBroker();
         assertThat(commands.done("kafka topic consume kept")).isEqualToIgnoringNewLines("message");
+    }
+
+    @Test
+    void the_broker_gets_only_the_keys_of_its_feeds() throws Exception {
+        commands.done("kv put orders/1 new");
+        FeedStore keys = new BrokerKeys(
+                () -> List.of(new Feeds.ChangeFeed("orders", Spaces.DEFAULT, "orders/")),
+                _ -> new LocalFeedStore(cluster.node(0).store()));
+        FeedStore.Page page = keys.read(keysBelow("orders/"));
+
+        assertThat(page.changes()).hasSize(1);
+        assertThatThrownBy(() -> keys.read(keysBelow("o"))).hasMessageContaining("No feed");
+        assertThatThrownBy(() -> keys.delete(new FeedStore.Deletion(Spaces.DEFAULT, page.changes())))
+                .hasMessageContaining("not in the outbox");
+    }
+
+    private static FeedStore.Query keysBelow(String prefix) {
+        return new FeedStore.Query(Spaces.DEFAULT, FeedStore.Kind.BY_KEY, KeyRange.prefix(Bytes.utf8(prefix)), 0);
     }
 
     @Test

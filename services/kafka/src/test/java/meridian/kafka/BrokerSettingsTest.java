@@ -8,12 +8,11 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.base.Address;
 import meridian.component.Startup;
-import meridian.net.TransportSecurity;
 import meridian.server.PortConfig;
 import org.junit.jupiter.api.Test;
 
 class BrokerSettingsTest {
-    /** Their clients are superusers, and without certificates need not log in. */
+    /** Their clients are superusers, and without certificates their traffic is not encrypted. */
     @Test
     void without_peer_certificates_the_inter_broker_ports_stay_on_loopback() {
         KafkaComponentConfig config = new KafkaComponentConfig(
@@ -25,10 +24,10 @@ class BrokerSettingsTest {
                 false,
                 0,
                 Map.of());
-        BrokerMap brokers = BrokerMap.begin("id").next("n1", "127.0.0.1:9094", "folder", Set.of("n1"), false);
+        BrokerMap brokers = BrokerMap.begin("id", "secret").next("n1", "127.0.0.1:9094", "folder", Set.of("n1"), false);
 
-        Map<String, String> settings = BrokerSettings.of(
-                config, brokers, "n1", "127.0.0.1", "local", new TransportSecurity.PlainText(), Path.of("log"));
+        Map<String, String> settings =
+                BrokerSettings.of(config, brokers, "n1", "127.0.0.1", "local", BrokerSettings.Tls.NONE, Path.of("log"));
 
         assertThat(settings.get("listeners"))
                 .isEqualTo(

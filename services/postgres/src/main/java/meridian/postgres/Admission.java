@@ -66,7 +66,7 @@ final class Admission {
             throw new PostgresException("its server is starting, stopping, lagging or cut off");
         }
         Login login = request.login();
-        if (login != null && !Poll.until(ROLE_TIMEOUT, () -> new Roles(sql).has(login))) {
+        if (login != null && !Poll.until(ROLE_TIMEOUT, () -> new Roles(sql, data.password()).has(login))) {
             throw new PostgresException("its server has not applied the user's rights yet");
         }
         return new Backends.Backend(data.socket(), group);

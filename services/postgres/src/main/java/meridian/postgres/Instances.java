@@ -119,6 +119,7 @@ final class Instances implements AutoCloseable {
                             database,
                             new DataDirectory(
                                     folder(database.id()),
+                                    database.password(),
                                     installation,
                                     config,
                                     node.environment(),

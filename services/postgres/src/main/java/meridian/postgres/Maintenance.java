@@ -41,6 +41,10 @@ final class Maintenance implements AutoCloseable {
     private final DataDirectory data;
     private final Supplier<Report> report;
     private final WalArchiver archiver;
+
+    /** It stays open, so that it can restore the password that a new connection would need. */
+    private final SqlSession passwords;
+
     private final List<Job> jobs;
     private final Map<String, String> errors = new ConcurrentSkipListMap<>();
     private List<Long> reconciled = List.of();
@@ -53,8 +57,13 @@ final class Maintenance implements AutoCloseable {
         this.data = data;
         this.report = report;
         this.archiver = new WalArchiver(data, node.environment());
+        this.passwords = data.session("postgres", Server.QUERY_TIMEOUT);
         this.jobs = List.of(
-                node.jobs().every("roles", INTERVAL, () -> ifPrimary().ifPresent(this::reconcileRoles)),
+                node.jobs()
+                        .every(
+                                "roles",
+                                INTERVAL,
+                                () -> ifPrimary().ifPresentOrElse(this::reconcileRoles, passwords::close)),
                 node.jobs().every("archive", INTERVAL, this::archiveWal),
                 node.jobs()
                         .every(
@@ -80,11 +89,17 @@ final class Maintenance implements AutoCloseable {
     }
 
     private void reconcileRoles(Database database) {
+        try {
+            new Roles(passwords, data.password()).restorePasswords();
+        } catch (PostgresException e) {
+            // A user has locked a role, or the server is restarting. Logins that are affected say so.
+            LOG.debug("Failed to check the passwords of database {}; retrying", first.name(), e);
+        }
         Access access = node.access().state();
         List<Long> version = List.of(database.topology().epoch(), access.revision());
         if (!version.equals(reconciled)) {
             try (SqlSession sql = data.session("postgres", Server.QUERY_TIMEOUT)) {
-                new Roles(sql).reconcile(access, database.name());
+                new Roles(sql, data.password()).reconcile(access, database.name());
             }
             reconciled = version;
         }
@@ -147,5 +162,6 @@ final class Maintenance implements AutoCloseable {
     @Override
     public void close() {
         jobs.forEach(Job::close);
+        passwords.close();
     }
 }

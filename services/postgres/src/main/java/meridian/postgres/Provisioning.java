@@ -20,6 +20,7 @@ import meridian.cluster.Survival;
 import meridian.component.Buckets;
 import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.Spec;
 import meridian.postgres.failover.Topology;
 import meridian.postgres.proxy.Frontend;
@@ -148,6 +149,14 @@ record Provisioning(Instances host, Frontend frontend) {
                 host.node().environment().randomness().nextLong());
         // A recovery ends with a timeline of its own.
         Topology topology = Topology.after(origin == null ? INITIAL_TIMELINE : origin.timeline() + 1);
-        return new Database(request.name(), id, version.getKey(), origin, spec, nodes, topology);
+        return new Database(
+                request.name(),
+                id,
+                Password.create(host.node().environment().randomness()),
+                version.getKey(),
+                origin,
+                spec,
+                nodes,
+                topology);
     }
 }

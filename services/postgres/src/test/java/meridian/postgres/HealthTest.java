@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.cluster.Survival;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.Spec;
 import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Quorum;
@@ -79,7 +80,8 @@ class HealthTest {
     private String summary() {
         Quorum quorum = Quorum.of(NODES.stream().map(HealthTest::replica), Survival.ZONE);
         Topology topology = new Topology(5, true, replica("n1"), "", quorum, quorum, 3);
-        Database database = new Database("shop", "shop-1", 17, null, Spec.usual("eu", Survival.ZONE), NODES, topology);
+        Database database = new Database(
+                "shop", "shop-1", new Password("secret"), 17, null, Spec.usual("eu", Survival.ZONE), NODES, topology);
         SqlApi.Status status = new Health(database, statuses).status(List.of(), List.of());
         return status.state().name() + " " + status.reason();
     }

@@ -5,13 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.EOFException;
+import java.io.File;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import meridian.component.Buckets;
+import meridian.postgres.catalog.Password;
+import meridian.postgres.server.Messages;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AfterEach;
@@ -226,6 +236,37 @@ class OneNodeTest {
         add.run();
 
         assertThatThrownBy(() -> as("carl", "DELETE FROM t")).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void the_socket_of_the_server_requires_a_password() throws IOException {
+        File folder = shop.cluster
+                .dataFolder(0)
+                .resolve("postgres")
+                .toFile()
+                .listFiles(each -> each.isDirectory() && each.getName().startsWith("shop-"))[0];
+        try (SocketChannel server = SocketChannel.open(UnixDomainSocketAddress.of(folder + "/.s.PGSQL.5432"))) {
+            server.write(ByteBuffer.wrap(Messages.login(
+                    Messages.VERSION_3,
+                    Map.of("user", "meridian_agent", "database", "postgres"),
+                    new Password("guessed"))));
+            server.shutdownOutput();
+
+            assertThat(Channels.newInputStream(server).readAllBytes())
+                    .asString(StandardCharsets.UTF_8)
+                    .contains("password authentication failed");
+        }
+    }
+
+    @Test
+    void a_changed_password_of_a_role_locks_nobody_out() {
+        grant("read");
+        as("anna", "ALTER ROLE anna PASSWORD 'own'");
+        assertThat(as("anna", "SELECT 1")).isEqualTo("1");
+
+        as("root", "ALTER ROLE meridian_agent PASSWORD 'dumped'; ALTER ROLE root VALID UNTIL '2000-01-01'");
+        assertThat(as("root", "SELECT left(rolpassword, 16) FROM pg_authid WHERE rolname = 'meridian_agent'"))
+                .isEqualTo("SCRAM-SHA-256$1:");
     }
 
     @Test

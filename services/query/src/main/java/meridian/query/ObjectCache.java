@@ -20,14 +20,13 @@ final class ObjectCache {
     private static final int ENTRY_BYTES_MIN = 64 << 10;
 
     private final Disk disk;
-    private final Path folder;
+
     private final long bytesMax;
-    private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<Path, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
-    ObjectCache(Disk disk, Path folder, long bytesMax) {
+    ObjectCache(Disk disk, long bytesMax) {
         this.disk = disk;
-        this.folder = folder;
         this.bytesMax = bytesMax;
     }
 
@@ -46,7 +45,7 @@ final class ObjectCache {
         /** @param check is called between chunks, and throws to give up */
         synchronized Path fill(ObjectSource.StoredObject object, Runnable check) {
             if (!complete) {
-                disk.createFolders(folder);
+                disk.createFolders(file.resolveSibling(""));
                 copy(object, disk, file, check);
                 complete = true;
             }
@@ -63,19 +62,20 @@ final class ObjectCache {
         }
     }
 
-    synchronized Entry pin(String url, ObjectSource.StoredObject object) {
+    /** @param folder that of the user's copies. Users share none, since their workers can change them */
+    synchronized Entry pin(Path folder, String url, ObjectSource.StoredObject object) {
         String name = HexFormat.of()
                 .formatHex(Hashes.sha256()
                         .digest(Bytes.utf8(object.etag() + object.modified() + url)
                                 .array()));
-        Entry entry = entries.get(name);
+        Entry entry = entries.get(folder.resolve(name));
         if (entry == null) {
             entry = new Entry(folder.resolve(name), Math.max(ENTRY_BYTES_MIN, object.size()));
             if (entry.size > bytesMax || !shrinkTo(bytesMax - entry.size)) {
                 throw new Refusal("The objects of the running queries exceed query.cache-size, which is "
                         + Formats.bytes(bytesMax) + ".");
             }
-            entries.put(name, entry);
+            entries.put(entry.file, entry);
             bytes += entry.size;
         }
         entry.pins++;

@@ -10,8 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.analysis.QueryWorkerApi;
 import meridian.analysis.Task;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Environment;
+import meridian.base.Hashes;
 import meridian.base.Ticker;
 import meridian.component.Formats;
 import meridian.component.api.Request;
@@ -34,6 +36,9 @@ final class QueryJob {
 
     final Path result;
 
+    /** It has the jobs, workers and cached objects of one user, and is all that these workers can access. */
+    final Path userFolder;
+
     /** Completes with the first error, which can also follow a success. */
     final CompletableFuture<String> error = new CompletableFuture<>();
 
@@ -55,13 +60,15 @@ final class QueryJob {
         this.request = request;
         this.task = task;
         this.afterwards = afterwards;
-        this.folder = parent.resolve(id);
+        this.userFolder = parent.resolve(HexFormat.of()
+                .formatHex(Hashes.sha256().digest(Bytes.utf8(request.owner()).array()), 0, 16));
+        this.folder = userFolder.resolve(id);
         this.data = folder.resolve("data");
         this.result = data.resolve(QueryWorkerApi.RESULT);
         this.disk = ports.disk();
         this.ticker = ports.ticker();
         this.polledAt = ticker.nanos();
-        this.access = new SourceAccess(sources, request, data, error::isDone);
+        this.access = new SourceAccess(sources, request, data, userFolder.resolve("cache"), error::isDone);
     }
 
     /** Runs the task on a worker, and blocks until it has succeeded or failed. */

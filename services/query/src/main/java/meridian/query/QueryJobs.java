@@ -141,9 +141,9 @@ final class QueryJobs implements AutoCloseable {
             int share = job.request.user().isOpen() ? config.workersMax() : Math.max(1, config.workersMax() - 1);
             if (running.size() < config.workersMax() && ofSameUser(running.keySet(), job) < share) {
                 Worker worker = idle.stream()
-                        .filter(Worker::isAlive)
+                        .filter(each -> each.isAlive() && each.userFolder.equals(job.userFolder))
                         .findFirst()
-                        .orElseGet(() -> new Worker(node, config, folder.resolve("worker-" + job.id)));
+                        .orElseGet(() -> new Worker(node, config, job.userFolder, job.id));
                 idle.remove(worker);
                 queued.remove(job);
                 running.put(job, worker);
@@ -210,9 +210,13 @@ final class QueryJobs implements AutoCloseable {
 
     private synchronized List<Worker> takeExpiredWorkers() {
         dispatch();
-        List<Worker> expired = idle.stream()
-                .filter(worker -> !worker.isAlive() || worker.idleTime().compareTo(config.idleTimeout()) > 0)
-                .toList();
+        // The most recently used come first. Those of other users make room for the workers that run.
+        int kept = config.workersMax() - running.size();
+        List<Worker> expired = new ArrayList<>(idle);
+        idle.stream()
+                .filter(worker -> worker.isAlive() && worker.idleTime().compareTo(config.idleTimeout()) <= 0)
+                .limit(kept)
+                .forEach(expired::remove);
         idle.removeAll(expired);
         return expired;
     }

@@ -23,7 +23,7 @@ final class RunningQuery implements RunningComponent {
         this.node = node;
         Path folder = node.folder().resolve("query").toAbsolutePath().normalize();
         node.environment().disk().delete(folder);
-        ObjectCache cache = new ObjectCache(node.environment().disk(), folder.resolve("cache"), config.cacheSize());
+        ObjectCache cache = new ObjectCache(node.environment().disk(), config.cacheSize());
         ModelStore models = new ModelStore(node);
         node.services().offer(Models.class, models);
         Sources sources = new Sources(

@@ -43,6 +43,7 @@ final class SourceAccess implements AutoCloseable {
     private final NodeContext node;
     private final Request request;
     private final Path folder;
+    private final Path cacheFolder;
     private final BooleanSupplier failed;
     private final Set<Use> uses = ConcurrentHashMap.newKeySet();
     private final List<ObjectCache.Entry> pinned = new ArrayList<>();
@@ -57,7 +58,8 @@ final class SourceAccess implements AutoCloseable {
 
     private record Use(Caller caller, Permission permission) {}
 
-    SourceAccess(Sources sources, Request request, Path folder, BooleanSupplier failed) {
+    SourceAccess(Sources sources, Request request, Path folder, Path cacheFolder, BooleanSupplier failed) {
+        this.cacheFolder = cacheFolder;
         this.sources = sources;
         this.node = sources.node();
         this.request = request;
@@ -223,7 +225,7 @@ final class SourceAccess implements AutoCloseable {
     private synchronized Optional<String> cached(String bucket, String key) {
         requireRunning();
         return node.services().use(ObjectSource.class).find(bucket, key).map(object -> {
-            pinned.add(sources.cache().pin(bucket + "/" + key, object));
+            pinned.add(sources.cache().pin(cacheFolder, bucket + "/" + key, object));
             return pinned.getLast().fill(object, this::requireRunning).toString();
         });
     }

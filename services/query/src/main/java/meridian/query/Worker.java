@@ -20,12 +20,15 @@ import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process that runs one job at a time. DuckDB's own limits and its cancellation are cooperative, so a job is ended by
+ * A process that runs the jobs of one user, one at a time. DuckDB's own limits and its cancellation are cooperative, so a job is ended by
  * killing the process, which affects no other job.
  */
 final class Worker implements Supervisor.Program, AutoCloseable {
     /** A query can allocate about a gigabyte per second. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    /** See {@link QueryJob#userFolder}. */
+    final Path userFolder;
 
     private final NodeContext node;
     private final long memoryBytes;
@@ -37,10 +40,11 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     private volatile long idleSince;
     private volatile boolean closed;
 
-    Worker(NodeContext node, QueryConfig config, Path folder) {
+    Worker(NodeContext node, QueryConfig config, Path userFolder, String id) {
+        this.userFolder = userFolder;
         this.node = node;
         this.memoryBytes = config.memory();
-        this.folder = folder;
+        this.folder = userFolder.resolve("worker-" + id);
         this.supervisor = Supervisor.start(
                 new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL),
                 this,
@@ -93,10 +97,8 @@ final class Worker implements Supervisor.Program, AutoCloseable {
     @Override
     public List<String> command(Sandbox sandbox) {
         node.environment().disk().createFolders(folder);
-        // It has the folders of the jobs, and the cached objects.
-        Path shared = Objects.requireNonNull(folder.getParent());
-        node.environment().disk().hide(shared);
-        sandbox.write(shared).connectAnywhere();
+        node.environment().disk().hide(userFolder);
+        sandbox.write(userFolder).connectAnywhere();
         return node.services()
                 .use(WorkerPackage.class)
                 .command(
@@ -133,7 +135,7 @@ final class Worker implements Supervisor.Program, AutoCloseable {
         };
     }
 
-    /** The last log line may be from the query of another user. */
+    /** The last log line may show data that a view hides. */
     @Override
     public boolean failed(Supervisor.Exit exit) {
         crash.complete(

@@ -4,7 +4,7 @@ import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,8 +58,13 @@ class LimitsTest {
             await("the worker to stop", node::workers, List::isEmpty);
             await(
                     "its files to be deleted",
-                    () -> List.of(Objects.requireNonNull(
-                            node.cluster.dataFolder(0).resolve("query").toFile().list())),
+                    () -> Stream.of(node.cluster
+                                    .dataFolder(0)
+                                    .resolve("query")
+                                    .toFile()
+                                    .listFiles())
+                            .flatMap(user -> Stream.of(user.list()))
+                            .toList(),
                     List::isEmpty);
         }
     }

@@ -14,7 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ObjectCacheTest {
     private static final int SIZE = 1 << 20;
 
+    private final Path folder;
     private int reads;
+
+    ObjectCacheTest(@TempDir Path folder) {
+        this.folder = folder;
+    }
 
     private ObjectSource.StoredObject object(String etag) {
         return new ObjectSource.StoredObject(SIZE, Instant.EPOCH, etag, Map.of(), (_, length) -> {
@@ -24,15 +29,15 @@ class ObjectCacheTest {
     }
 
     private Path use(ObjectCache cache, String name, String etag) {
-        ObjectCache.Entry entry = cache.pin(name, object(etag));
+        ObjectCache.Entry entry = cache.pin(folder, name, object(etag));
         Path file = entry.fill(object(etag), () -> {});
         cache.unpin(entry);
         return file;
     }
 
     @Test
-    void each_version_is_fetched_once_and_the_least_recently_used_is_evicted(@TempDir Path folder) {
-        ObjectCache cache = new ObjectCache(Machine.disk(), folder, 2 * SIZE);
+    void each_version_is_fetched_once_and_the_least_recently_used_is_evicted() {
+        ObjectCache cache = new ObjectCache(Machine.disk(), 2 * SIZE);
         Path first = use(cache, "a", "1");
         Path second = use(cache, "a", "2");
         use(cache, "a", "1");
@@ -43,9 +48,9 @@ class ObjectCacheTest {
     }
 
     @Test
-    void pinned_objects_are_not_evicted(@TempDir Path folder) {
-        ObjectCache cache = new ObjectCache(Machine.disk(), folder, SIZE);
-        cache.pin("a", object("1"));
-        assertThatThrownBy(() -> cache.pin("b", object("1"))).hasMessageContaining("query.cache-size");
+    void pinned_objects_are_not_evicted() {
+        ObjectCache cache = new ObjectCache(Machine.disk(), SIZE);
+        cache.pin(folder, "a", object("1"));
+        assertThatThrownBy(() -> cache.pin(folder, "b", object("1"))).hasMessageContaining("query.cache-size");
     }
 }

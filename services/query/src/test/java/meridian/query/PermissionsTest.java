@@ -64,6 +64,22 @@ class PermissionsTest {
     }
 
     @Test
+    void users_share_neither_workers_nor_their_folders() {
+        commands.enableAccessControl("read lake/pub --prefix --on files");
+        node.done("query --user root", "select 1");
+        node.done("query --user anna", "select 1");
+
+        assertThat(node.workers().stream()
+                        .map(worker -> worker.info()
+                                .commandLine()
+                                .orElseThrow()
+                                .replaceFirst(".*?/query/(\\w+)/worker-.*", "$1"))
+                        .distinct())
+                .hasSizeGreaterThanOrEqualTo(2)
+                .allMatch(user -> user.matches("\\w+"));
+    }
+
+    @Test
     void each_source_needs_its_permission() {
         commands.enableAccessControl("read lake/pub --prefix --on files", "read meridian --prefix --on files");
         Map.of(

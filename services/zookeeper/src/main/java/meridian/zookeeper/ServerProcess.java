@@ -16,6 +16,7 @@ import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
 import meridian.net.LinkStatus;
 import meridian.server.ChildJvm;
+import meridian.server.HandshakeSigner;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
@@ -37,10 +38,12 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     private final ServerApi.Launch launch;
     private final Supervisor supervisor;
 
-    /** The launch with the paths of the server's own copies of its certificates. */
-    private volatile ServerApi.Launch confined;
+    private volatile Optional<Prepared> prepared = Optional.empty();
 
     private volatile Optional<Child> child = Optional.empty();
+
+    /** @param launch with the paths of the server's own copies of its certificates */
+    private record Prepared(ServerApi.Launch launch, HandshakeSigner signer) {}
 
     private record Child(PipeRpc rpc, AccessFeed access) implements Supervisor.Instance {
         @Override
@@ -53,7 +56,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     ServerProcess(NodeContext node, long heapBytes, Path folder, ServerApi.Launch launch) {
         this.node = node;
         this.folder = folder;
-        this.confined = launch;
+
         this.heapBytes = heapBytes;
         this.launch = launch;
         this.supervisor = Supervisor.start(
@@ -73,9 +76,13 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
                 .bind(Address.parse(launch.listen()).port(), PORTS)
                 .connectAnywhere()
                 .tasks(ChildJvm.TASKS_MAX);
-        confined = launch.with(
-                TlsPaths.of(TlsPaths.files(launch.clientTls()).map(sandbox::copyOf)),
-                TlsPaths.of(TlsPaths.files(launch.nodeTls()).map(sandbox::copyOf)));
+        HandshakeSigner signer = new HandshakeSigner(sandbox, node.environment().disk());
+        prepared = Optional.of(new Prepared(
+                launch.with(
+                        TlsPaths.of(
+                                TlsPaths.files(launch.clientTls()).map(files -> signer.share("zookeeper.tls", files))),
+                        TlsPaths.of(TlsPaths.files(launch.nodeTls()).map(files -> signer.share("peer.tls", files)))),
+                signer));
         return ChildJvm.command(sandbox, heapBytes, List.of(), ServerMain.class);
     }
 
@@ -85,7 +92,8 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
         Child started = new Child(rpc, new AccessFeed(rpc, node));
         child = Optional.of(started);
         started.access.start();
-        rpc.call(ServerApi.START, confined).get();
+        prepared.orElseThrow().signer.serve(rpc);
+        rpc.call(ServerApi.START, prepared.orElseThrow().launch).get();
         linksChanged();
         return started;
     }

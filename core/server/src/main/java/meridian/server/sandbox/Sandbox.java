@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +18,6 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Machine;
-import meridian.server.TlsFiles;
 
 /**
  * What one child process may access and use. A new sandbox lets it read the system's programs and libraries, and nothing else. Get one from
@@ -47,6 +47,7 @@ public final class Sandbox {
     long memoryBytes = Long.MAX_VALUE;
     int tasks = TASKS;
     double cpus;
+    private final List<Runnable> endActions = new ArrayList<>();
     private Optional<Path> home = Optional.empty();
 
     Sandbox(Sandboxes node, Path folder, long mark) {
@@ -150,15 +151,20 @@ public final class Sandbox {
      * file is replaced, and one for its folder would include the other keys there.
      */
     public Path copyOf(Path file) {
-        Path copy = ownFolder("secrets", Landlock.READ).resolve(copies.size() + "-" + file.getFileName());
+        Path copy = readOnlyFile(copies.size() + "-" + file.getFileName());
         copies.put(copy, file);
         node.refresh(copy, file);
         return copy;
     }
 
-    public TlsFiles copyOf(TlsFiles tls) {
-        return new TlsFiles(
-                copyOf(tls.certificate()), copyOf(tls.key()), tls.authorities().map(this::copyOf));
+    /** Returns the path for a file that the node writes, and the child can only read. */
+    public Path readOnlyFile(String name) {
+        return ownFolder("secrets", Landlock.READ).resolve(name);
+    }
+
+    /** Runs an action when the child has ended, or will not be started. */
+    public void onEnd(Runnable action) {
+        endActions.add(action);
     }
 
     /** Allows listening on these TCP ports. Ports that the kernel chooses are always allowed. */
@@ -225,6 +231,7 @@ public final class Sandbox {
 
     /** Deletes its folders. Call it only for a sandbox that will not be started. */
     public void discard() {
+        endActions.forEach(Runnable::run);
         Sandboxes.delete(folder);
         home.ifPresent(Sandboxes::delete);
     }

@@ -35,6 +35,7 @@ final class SandboxMain {
 
     private int ruleset = -1;
     private long parent;
+    private long[] filter = {};
 
     private SandboxMain() {}
 
@@ -70,7 +71,7 @@ final class SandboxMain {
                 Libc.call("setrlimit", RLIMIT_LOCKS, Libc.addressOf(Long.parseLong(value), Long.parseLong(value)));
             case "cgroup" -> require(value, write(value, "0"));
             case "ruleset" -> {
-                long[] handled = {Long.parseLong(parts[0]), Long.parseLong(parts[1]), Long.parseLong(parts[2])};
+                long[] handled = numbers(parts);
                 ruleset = require(
                         option,
                         Libc.call(
@@ -79,32 +80,30 @@ final class SandboxMain {
                                 Libc.addressOf(handled),
                                 handled.length * (long) Long.BYTES));
             }
+            case "seccomp" -> filter = numbers(parts);
             case "path" -> {
                 int file = Libc.call("open", addressOf(parts[1]), O_PATH_CLOEXEC);
                 // What does not exist needs no rule.
                 if (file >= 0) {
-                    require(
-                            value,
-                            Libc.call(
-                                    "syscall",
-                                    Libc.LANDLOCK_ADD_RULE,
-                                    ruleset,
-                                    RULE_PATH,
-                                    Libc.addressOf(Long.parseLong(parts[0]), file)));
+                    addRule(value, RULE_PATH, Long.parseLong(parts[0]), file);
                     Libc.call("close", file);
                 }
             }
-            case "port" ->
-                require(
-                        value,
-                        Libc.call(
-                                "syscall",
-                                Libc.LANDLOCK_ADD_RULE,
-                                ruleset,
-                                RULE_PORT,
-                                Libc.addressOf(Long.parseLong(parts[0]), Long.parseLong(parts[1]))));
+            case "port" -> addRule(value, RULE_PORT, numbers(parts));
             default -> require(option, -1);
         }
+    }
+
+    private void addRule(String name, int type, long... attributes) {
+        require(name, Libc.call("syscall", Libc.LANDLOCK_ADD_RULE, ruleset, type, Libc.addressOf(attributes)));
+    }
+
+    private static long[] numbers(String[] texts) {
+        long[] numbers = new long[texts.length];
+        for (int i = 0; i < texts.length; i++) {
+            numbers[i] = Long.parseLong(texts[i]);
+        }
+        return numbers;
     }
 
     private void become(String[] command) {
@@ -112,7 +111,7 @@ final class SandboxMain {
             dropCapabilities();
             require("no_new_privs", Libc.call("prctl", PR_SET_NO_NEW_PRIVS, 1));
             require("Landlock", Libc.call("syscall", Libc.LANDLOCK_RESTRICT_SELF, ruleset));
-            long[] filter = filter();
+
             require(
                     "seccomp",
                     Libc.call(
@@ -147,40 +146,6 @@ final class SandboxMain {
                 "capset",
                 Libc.call(
                         "capset", header, Libc.addressOf(kept, Libc.wordAt(sets + Long.BYTES) & KEPT_CAPABILITIES, 0)));
-    }
-
-    /**
-     * Returns a seccomp program that refuses {@code prlimit} for other processes. Landlock does not cover that call, with which a process
-     * can have the kernel kill any other of its user. It also refuses calls about the limit that is the child's mark, and those in the
-     * numbering of another architecture.
-     */
-    private static long[] filter() {
-        boolean isArm = System.getProperty("os.arch").equals("aarch64");
-        int load = 0x20;
-        int ifEqual = 0x15;
-        int ifAtLeast = 0x35;
-        int end = 0x06;
-        return new long[] {
-            instruction(load, 0, 0, 4), // the architecture
-            instruction(ifEqual, 0, 11, isArm ? 0xc00000b7L : 0xc000003eL),
-            instruction(load, 0, 0, 0), // the number of the call
-            instruction(ifAtLeast, 9, 0, 0x40000000), // x32
-            instruction(ifEqual, 0, 2, isArm ? 164 : 160), // setrlimit
-            instruction(load, 0, 0, 16), // its resource
-            instruction(ifEqual, 6, 5, RLIMIT_LOCKS),
-            instruction(ifEqual, 0, 4, isArm ? 261 : 302), // prlimit
-            instruction(load, 0, 0, 16), // its process
-            instruction(ifEqual, 0, 3, 0),
-            instruction(load, 0, 0, 24), // its resource
-            instruction(ifEqual, 1, 0, RLIMIT_LOCKS),
-            instruction(end, 0, 0, 0x7fff0000), // allow
-            instruction(end, 0, 0, 0x50001) // EPERM
-        };
-    }
-
-    /** The two jumps are the numbers of instructions to skip. */
-    private static long instruction(int code, int ifTrue, int ifFalse, long operand) {
-        return code | (long) ifTrue << 16 | (long) ifFalse << 24 | operand << 32;
     }
 
     private static int write(String file, String text) {

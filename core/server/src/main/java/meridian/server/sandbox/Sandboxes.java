@@ -166,6 +166,11 @@ public final class Sandboxes implements AutoCloseable {
         if (config.mode() != SandboxConfig.Mode.OFF && kernel.isUsable()) {
             long ports = kernel.portRights() & (sandbox.connectsAnywhere ? Landlock.BIND : ~0L);
             option.accept("ruleset", kernel.fileRights() + ":" + ports + ":" + kernel.scopes());
+            option.accept(
+                    "seccomp",
+                    SeccompFilter.of(System.getProperty("os.arch").equals("aarch64"), sandbox.connectsAnywhere).stream()
+                            .map(String::valueOf)
+                            .collect(Collectors.joining(":")));
             Stream.of(system(), rules.of(sandbox.paths))
                     .forEach(each -> each.forEach(
                             (path, rights) -> option.accept("path", (rights & kernel.fileRights()) + ":" + path)));

@@ -106,6 +106,32 @@ class SandboxTest {
     }
 
     @Test
+    void another_process_cannot_be_starved() throws IOException {
+        Process other = new ProcessBuilder("sleep", "100").start();
+        try {
+            String script =
+                    "for tool in 'renice -n 19 -p' 'chrt --idle -p 0' 'taskset -p 1' 'ionice -c 3 -p'; do $tool %s >/dev/null 2>&1 && echo $tool; done";
+            assertThat(run(sandbox(2), script.formatted(other.pid()))).isEmpty();
+            assertThat(run(sandbox(2), "nice chrt --idle 0 taskset -c 0-99 ionice -c 3 echo own"))
+                    .isEqualTo("own\n");
+        } finally {
+            other.destroyForcibly();
+        }
+    }
+
+    @Test
+    void tcp_fast_open_and_multipath_tcp_do_not_get_around_the_ports() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String script = """
+   perl -MSocket -e 'socket(S, AF_INET, SOCK_STREAM, 262) or print $! + 0;
+     socket(S, AF_INET, SOCK_STREAM, 0); send(S, "a", 0x20000000, pack_sockaddr_in(%d, INADDR_LOOPBACK)) or print $! + 0'""";
+            assertThat(run(sandbox(4), script.formatted(other.getLocalPort())))
+                    .as("EPERM twice")
+                    .isEqualTo("11");
+        }
+    }
+
+    @Test
     void it_connects_only_to_declared_ports() throws IOException {
         try (ServerSocket allowed = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

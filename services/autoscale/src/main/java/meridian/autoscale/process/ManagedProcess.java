@@ -97,6 +97,8 @@ final class ManagedProcess implements Supervisor.Program {
         variables.put("PORT", Integer.toString(port));
         variables.put("HOST", agent.address(port).host());
         variables.put("TMPDIR", temporary);
+        // A JVM ignores TMPDIR, and would fail to write to /tmp.
+        variables.put("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary);
         variables.put("INSTANCE", id);
         variables.put("NODE", site.node().name());
         variables.put("REGION", site.region());

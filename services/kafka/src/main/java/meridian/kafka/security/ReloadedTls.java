@@ -1,96 +1,79 @@
 package meridian.kafka.security;
 
+import java.nio.file.Path;
 import java.security.KeyStore;
-import java.security.cert.X509Certificate;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
-import meridian.base.Disk;
 import meridian.base.Machine;
-import meridian.server.CertifiedKey;
 import meridian.server.JdkTls;
 import meridian.server.ReloadedFiles;
+import meridian.server.RemoteKey;
 import meridian.server.TlsFiles;
+import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS for the broker's listeners from the node's files. New connections use changed files without a restart. */
-public abstract sealed class ReloadedTls implements SslEngineFactory {
+/**
+ * TLS for the broker's listeners, and for the node's own clients of them. New connections use changed files without a restart. The private
+ * keys stay in the node: see {@link RemoteKey}.
+ */
+public final class ReloadedTls implements SslEngineFactory {
     private static final String PROTOCOL = "TLSv1.3";
+    private static final String CERTIFICATE = SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG;
+    private static final String AUTHORITIES = SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG;
+    private static final String CLIENT_AUTH = "ssl.client.auth";
 
-    /** Kafka creates the factories itself, in the broker's process and for the node's own clients. */
-    private static final AtomicReference<Installed> INSTALLED =
-            new AtomicReference<>(new Installed(Machine.disk(), Optional.empty(), Optional.empty()));
+    private boolean requiresCertificate;
+    private @Nullable ReloadedFiles<SSLContext> context;
 
-    private record Installed(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {}
-
-    public static void install(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {
-        INSTALLED.set(new Installed(disk, clients, nodes));
+    /** Returns the settings of a client that trusts these files' authorities. */
+    public static Map<String, String> forClient(TlsFiles files) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, ReloadedTls.class.getName());
+        files.authorities().ifPresent(file -> settings.put(AUTHORITIES, file.toString()));
+        return settings;
     }
 
-    private static Installed installed() {
-        return Objects.requireNonNull(INSTALLED.get());
-    }
-
-    private final Optional<TlsFiles> files;
-    private final boolean requiresCertificate;
-    private @Nullable ReloadedFiles<Material> material;
-
-    private record Material(KeyStore keys, KeyStore trusted, SSLContext context) {}
-
-    ReloadedTls(Optional<TlsFiles> files, boolean requiresCertificate) {
-        this.files = files;
-        this.requiresCertificate = requiresCertificate;
-    }
-
-    /** For the first client port. */
-    public static final class OfClients extends ReloadedTls {
-        public OfClients() {
-            super(
-                    installed().clients(),
-                    installed().clients().flatMap(TlsFiles::authorities).isPresent());
-        }
-    }
-
-    /** For the SASL client port. */
-    public static final class OfLogins extends ReloadedTls {
-        public OfLogins() {
-            super(installed().clients(), false);
-        }
-    }
-
-    /** Between nodes. */
-    public static final class OfNodes extends ReloadedTls {
-        public OfNodes() {
-            super(installed().nodes(), true);
-        }
+    /** Returns the settings of a listener, without its prefix. */
+    public static Map<String, String> forServer(TlsFiles files, boolean requiresCertificate) {
+        Map<String, String> settings = forClient(files);
+        settings.put(CERTIFICATE, files.certificate().toString());
+        settings.put(CLIENT_AUTH, requiresCertificate ? "required" : "none");
+        return settings;
     }
 
     @Override
-    public void configure(Map<String, ?> configs) {
-        material = files.orElseThrow(() -> new IllegalStateException("no TLS files are configured"))
-                .open("kafka.tls", installed().disk(), ReloadedTls::create);
+    public void configure(Map<String, ?> settings) {
+        Optional<Path> certificate = path(settings, CERTIFICATE);
+        Optional<Path> authorities = path(settings, AUTHORITIES);
+        requiresCertificate = "required".equals(settings.get(CLIENT_AUTH));
+        context = certificate.isPresent()
+                ? new TlsFiles(certificate.get(), RemoteKey.FILE, authorities)
+                        .open("kafka.tls", Machine.disk(), JdkTls::context)
+                : ReloadedFiles.open(
+                        "peer.tls",
+                        authorities.stream().toList(),
+                        Machine.disk(),
+                        contents -> JdkTls.trusting(contents.certificates(authorities.orElseThrow())));
     }
 
-    private static Material create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        return new Material(
-                JdkTls.keyStore(identity), JdkTls.trustStore(authorities), JdkTls.context(identity, authorities));
+    private static Optional<Path> path(Map<String, ?> settings, String name) {
+        return Optional.ofNullable(settings.get(name)).map(value -> Path.of(value.toString()));
     }
 
-    private Material current() {
-        return Objects.requireNonNull(material, "configured first").current();
+    private SSLEngine createEngine(String host, int port) {
+        return Objects.requireNonNull(context, "configured first").current().createSSLEngine(host, port);
     }
 
     /** Nodes are identified by name, not by host. */
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String identification) {
-        SSLEngine engine = current().context.createSSLEngine(host, port);
+        SSLEngine engine = createEngine(host, port);
         engine.setUseClientMode(true);
         engine.setEnabledProtocols(new String[] {PROTOCOL});
         return engine;
@@ -98,7 +81,7 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
 
     @Override
     public SSLEngine createServerSslEngine(String host, int port) {
-        SSLEngine engine = current().context.createSSLEngine(host, port);
+        SSLEngine engine = createEngine(host, port);
         engine.setUseClientMode(false);
         engine.setNeedClientAuth(requiresCertificate);
         return engine;
@@ -114,20 +97,21 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
         return Set.of();
     }
 
+    /** Kafka needs the two stores only to check new settings. */
     @Override
-    public KeyStore keystore() {
-        return current().keys;
+    public @Nullable KeyStore keystore() {
+        return null;
     }
 
     @Override
-    public KeyStore truststore() {
-        return current().trusted;
+    public @Nullable KeyStore truststore() {
+        return null;
     }
 
     @Override
     public void close() {
-        if (material != null) {
-            material.close();
+        if (context != null) {
+            context.close();
         }
     }
 }

@@ -13,6 +13,7 @@ import meridian.postgres.catalog.Database;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Parameters;
 import meridian.postgres.server.PostgresException;
+import meridian.postgres.server.Roles;
 import meridian.postgres.server.SqlSession;
 import meridian.postgres.server.Timelines;
 
@@ -53,7 +54,7 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
         data.configure(parameters);
         data.shell().pipe(this::sendWal, "exec postgres");
         data.configure(Parameters.of(database));
-        List<String> statements = new ArrayList<>();
+        List<String> statements = new ArrayList<>(List.of(Roles.setAgentPassword(database.password())));
         if (!origin.name().equals(database.name())) {
             statements.add("ALTER DATABASE " + SqlSession.identifier(origin.name()) + " RENAME TO "
                     + SqlSession.identifier(database.name()));

@@ -16,7 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param nodes where its replicas should be
  */
 public record Database(
-        String name, String id, int major, @Nullable Origin origin, Spec spec, List<String> nodes, Topology topology) {
+        String name,
+        String id,
+        Password password,
+        int major,
+        @Nullable Origin origin,
+        Spec spec,
+        List<String> nodes,
+        Topology topology) {
     /**
      * @param timeline the newest one of the source
      * @param target the parameters that end the recovery; none for the end of the archive
@@ -42,10 +49,10 @@ public record Database(
     }
 
     public Database with(Topology next) {
-        return new Database(name, id, major, origin, spec, nodes, next);
+        return new Database(name, id, password, major, origin, spec, nodes, next);
     }
 
     public Database with(Spec next, List<String> placed) {
-        return new Database(name, id, major, origin, next, placed, topology);
+        return new Database(name, id, password, major, origin, next, placed, topology);
     }
 }

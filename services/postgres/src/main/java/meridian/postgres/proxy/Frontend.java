@@ -142,7 +142,8 @@ public final class Frontend implements AutoCloseable {
         }
         return new Handshake.Relay(
                 connected.getValue(),
-                Bytes.wrap(Messages.startup(hello.version(), parameters)),
+                Bytes.wrap(Messages.login(
+                        hello.version(), parameters, require(name).password())),
                 parameters.containsKey("replication") && login.rights() != Login.Rights.SUPERUSER);
     }
 
@@ -179,10 +180,14 @@ public final class Frontend implements AutoCloseable {
         return names.isEmpty() ? MAINTENANCE_DATABASE : names.getFirst();
     }
 
+    private Database require(String name) {
+        return catalog.find(name)
+                .orElseThrow(() -> SqlState.UNKNOWN_DATABASE.because("database \"" + name + "\" does not exist"));
+    }
+
     /** Returns the servers to try. For reads the nearest standby comes first, and the primary last. */
     private Stream<Route> routes(String name, Backends.Purpose purpose, Login login) {
-        Database database = catalog.find(name)
-                .orElseThrow(() -> SqlState.UNKNOWN_DATABASE.because("database \"" + name + "\" does not exist"));
+        Database database = require(name);
         Topology topology = database.topology();
         Backends.Request request = new Backends.Request(database.id(), topology.epoch(), purpose, login);
         return node.cluster().members().stream()
@@ -198,7 +203,7 @@ public final class Frontend implements AutoCloseable {
     private void register(Channel channel, Session session) {
         sessions.put(channel, session);
         channel.closeFuture().addListener(_ -> sessions.remove(channel));
-        channel.pipeline().addLast(new CancelKey(bytes -> {
+        channel.pipeline().addLast(new PasswordRequestFilter(), new CancelKey(bytes -> {
             String key = HexFormat.of().formatHex(bytes);
             cancelKeys.put(key, session.route);
             channel.closeFuture().addListener(_ -> cancelKeys.remove(key));

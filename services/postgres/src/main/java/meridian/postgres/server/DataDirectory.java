@@ -16,6 +16,7 @@ import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.cluster.Rpc;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.Replica;
 import meridian.server.Refusal;
@@ -37,6 +38,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Path folder;
     private final Optional<Process> shortcut;
     private final Path socketFolder;
+    private final Password password;
     private final Environment machine;
     private final Shell shell;
     private final Timelines timelines;
@@ -46,10 +48,16 @@ public final class DataDirectory implements AutoCloseable {
     public record Identity(Replica replica, long joined) {}
 
     public DataDirectory(
-            Path folder, Installation installation, PostgresConfig config, Environment machine, Sandboxes sandboxes) {
+            Path folder,
+            Password password,
+            Installation installation,
+            PostgresConfig config,
+            Environment machine,
+            Sandboxes sandboxes) {
         this.folder = folder.toAbsolutePath();
         this.machine = machine;
-        this.shell = new Shell(installation, this.folder, config, sandboxes);
+        this.password = password;
+        this.shell = new Shell(installation, this.folder, password, config, sandboxes);
         this.timelines = new Timelines(walFolder(), machine.disk(), shell);
         Disk disk = machine.disk();
         disk.createPrivateFolder(folder);
@@ -112,7 +120,19 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public SqlSession session(String database, Duration timeout) {
-        return new SqlSession(socket(), database, false, timeout);
+        return new SqlSession(socket(), password, database, false, timeout);
+    }
+
+    SqlSession replicationSession(Duration timeout) {
+        return new SqlSession(socket(), password, "postgres", true, timeout);
+    }
+
+    SqlSession primarySession(Duration timeout) {
+        return new SqlSession(upstreamSocket(), password, "postgres", false, timeout);
+    }
+
+    public Password password() {
+        return password;
     }
 
     public Optional<Identity> identity() {
@@ -136,7 +156,7 @@ public final class DataDirectory implements AutoCloseable {
         shell.run(
                 "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
         configure(Parameters.of(database));
-        runSingleUser(Roles.setup(database.name(), database.major()));
+        runSingleUser(Roles.setup(database));
         shell.run("exec initdb --sync-only");
     }
 

@@ -3,6 +3,8 @@ package meridian.postgres.server;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import meridian.base.Bytes;
+import meridian.postgres.catalog.Password;
 
 /** The few messages of PostgreSQL's protocol that a node writes itself. */
 public final class Messages {
@@ -15,6 +17,13 @@ public final class Messages {
         parameters.forEach(
                 (name, value) -> text.append(name).append('\0').append(value).append('\0'));
         return untyped(version, terminated(text.toString()));
+    }
+
+    /** Returns a startup message, and the password that the server is going to request. */
+    public static byte[] login(int version, Map<String, String> parameters, Password password) {
+        return Bytes.wrap(startup(version, parameters))
+                .concat(Bytes.wrap(typed('p', terminated(password.text()))))
+                .array();
     }
 
     /** A client's first message has a code instead of a type. */

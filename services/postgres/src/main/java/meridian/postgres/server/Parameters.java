@@ -23,8 +23,8 @@ public final class Parameters {
             "max_locks_per_xact",
             "max_locks_per_transaction");
 
-    /** There is no TCP port, and the socket's folder is private. Clients have logged in to a node. */
-    static final String HBA = "local replication " + Roles.AGENT + " trust\nlocal all all trust\n";
+    /** There is no TCP port. Other children of the node may reach the socket, so it requires the database's {@link Password}. */
+    static final String HBA = "local replication " + Roles.AGENT + " password\nlocal all all password\n";
 
     /** Until a primary has its quorum, commits wait for a standby that does not exist. */
     static final String NO_STANDBY = "none";

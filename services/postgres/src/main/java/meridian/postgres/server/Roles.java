@@ -7,6 +7,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Access;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Password;
 
 /** Keeps a role for each user with rights on the database. A role's comment names the rights that it was given. */
 public final class Roles {
@@ -94,20 +96,32 @@ public final class Roles {
             "log_duration = off");
 
     private final SqlSession sql;
+    private final Password password;
 
-    public Roles(SqlSession sql) {
+    public Roles(SqlSession sql, Password password) {
         this.sql = sql;
+        this.password = password;
+    }
+
+    /** Returns the statement that lets the node log in to a server that is new or restored. */
+    public static String setAgentPassword(Password password) {
+        return setPassword(AGENT, password);
+    }
+
+    private static String setPassword(String role, Password password) {
+        return "ALTER ROLE " + role + " PASSWORD '" + password.verifier() + "' VALID UNTIL 'infinity'";
     }
 
     /** The statements that prepare a new server. */
-    static List<String> setup(String database, int major) {
-        String name = SqlSession.identifier(database);
+    static List<String> setup(Database database) {
+        String name = SqlSession.identifier(database.name());
         return Stream.concat(
                         Stream.concat(
                                         AGENT_SETTINGS.stream(),
-                                        Stream.of("transaction_timeout = 0").filter(_ -> major >= 17))
+                                        Stream.of("transaction_timeout = 0").filter(_ -> database.major() >= 17))
                                 .map(setting -> "ALTER ROLE " + AGENT + " SET " + setting),
                         Stream.of(
+                                setAgentPassword(database.password()),
                                 "CREATE ROLE " + READERS,
                                 "CREATE ROLE " + WRITERS,
                                 RESTRICT_FUNCTIONS,
@@ -123,9 +137,23 @@ public final class Roles {
 
     /** Whether the role has these rights on this server, which may be a standby. */
     public boolean has(Login login) {
-        return sql.value("SELECT shobj_description(oid, 'pg_authid') FROM pg_roles WHERE rolname = "
-                        + SqlSession.literal(login.role()))
+        return sql.value("SELECT shobj_description(oid, 'pg_authid') FROM pg_authid WHERE " + hasPassword()
+                        + " AND rolname = " + SqlSession.literal(login.role()))
                 .equals(COMMENT + login.rights());
+    }
+
+    private String hasPassword() {
+        return "(rolpassword = '" + password.verifier() + "' AND coalesce(rolvaliduntil, 'infinity') = 'infinity')";
+    }
+
+    /** Undoes changes of passwords, with which the node could not log in. Every role may change its own, and a dump of all roles has them too. */
+    public void restorePasswords() {
+        // The agent comes first: an error closes this connection.
+        sql.values("SELECT rolname FROM pg_authid WHERE " + hasPassword() + " IS NOT TRUE AND (rolname = '" + AGENT
+                        + "' OR starts_with(shobj_description(oid, 'pg_authid'), '" + COMMENT
+                        + "')) ORDER BY rolname <> '" + AGENT + "', random()")
+                .forEach(role -> sql.rows(
+                        "SET LOCAL lock_timeout = '200ms';" + setPassword(SqlSession.identifier(role), password)));
     }
 
     /** A role that is no longer needed loses its rights. It is not dropped, since it may own objects. That of a deleted user is renamed, so that a new user of the name inherits nothing. */
@@ -167,7 +195,7 @@ public final class Roles {
         }
     }
 
-    private static String grant(String role, Login.Rights rights) {
+    private String grant(String role, Login.Rights rights) {
         String alter = "ALTER ROLE " + role;
         String granted =
                 switch (rights) {
@@ -187,6 +215,7 @@ public final class Roles {
                 "SET LOCAL lock_timeout = '200ms'",
                 alter + " LOGIN NOSUPERUSER NOREPLICATION NOCREATEROLE NOCREATEDB NOBYPASSRLS",
                 alter + " RESET role",
+                setPassword(role, password),
                 "REVOKE " + OWNER + ", " + READERS + ", " + WRITERS + " FROM " + role,
                 granted,
                 "COMMENT ON ROLE " + role + " IS " + SqlSession.literal(COMMENT + rights));

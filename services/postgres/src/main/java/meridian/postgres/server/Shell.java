@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.server.ChildCommand;
 import meridian.server.Tasks;
@@ -42,6 +43,7 @@ public final class Shell {
 
     private final Installation installation;
     private final Path folder;
+    private final Password password;
     private final PostgresConfig config;
     private final Sandboxes sandboxes;
 
@@ -50,7 +52,9 @@ public final class Shell {
         T use(Process process) throws IOException;
     }
 
-    public Shell(Installation installation, Path folder, PostgresConfig config, Sandboxes sandboxes) {
+    public Shell(
+            Installation installation, Path folder, Password password, PostgresConfig config, Sandboxes sandboxes) {
+        this.password = password;
         this.installation = installation;
         this.folder = folder;
         this.config = config;
@@ -91,7 +95,9 @@ public final class Shell {
                         "PGDATA",
                         HOME + "/data",
                         "PGUSER",
-                        Roles.AGENT));
+                        Roles.AGENT,
+                        "PGPASSWORD",
+                        password.text()));
         return builder;
     }
 

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import meridian.postgres.catalog.Password;
 import org.jspecify.annotations.Nullable;
 
 /** The node's own connection to a server's Unix domain socket, as a superuser. It connects when it has to. */
@@ -25,11 +26,13 @@ public final class SqlSession implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
     private final Path socket;
+    private final Password password;
     private final Map<String, String> parameters;
     private final Duration timeout;
     private volatile @Nullable SocketChannel channel;
 
-    SqlSession(Path socket, String database, boolean replication, Duration timeout) {
+    SqlSession(Path socket, Password password, String database, boolean replication, Duration timeout) {
+        this.password = password;
         this.socket = socket;
         this.parameters = Map.of(
                 "user",
@@ -62,7 +65,7 @@ public final class SqlSession implements AutoCloseable {
             timedOut.thenRun(this::close);
             if (!open.isConnected()) {
                 open.connect(UnixDomainSocketAddress.of(socket));
-                exchange(open, Messages.startup(Messages.VERSION_3, parameters));
+                exchange(open, Messages.login(Messages.VERSION_3, parameters, password));
             }
             return exchange(open, Messages.query(sql));
         } catch (IOException e) {

@@ -83,7 +83,7 @@ public final class Standby {
     }
 
     private Position position() {
-        try (SqlSession replication = new SqlSession(server.data().socket(), "postgres", true, Server.QUERY_TIMEOUT)) {
+        try (SqlSession replication = server.data().replicationSession(Server.QUERY_TIMEOUT)) {
             List<String> system = replication.rows("IDENTIFY_SYSTEM").getFirst();
             return new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2)));
         }
@@ -98,7 +98,7 @@ public final class Standby {
     }
 
     private boolean waitsForRemovedWal() {
-        try (SqlSession primary = new SqlSession(server.data().upstreamSocket(), "postgres", false, UPSTREAM_TIMEOUT)) {
+        try (SqlSession primary = server.data().primarySession(UPSTREAM_TIMEOUT)) {
             long flushed = Position.parseLsn(primary.value("SELECT pg_current_wal_flush_lsn()"));
             List<String> segments = primary.values("SELECT name FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'");
             if (!server.sql().holds(IDLE)) {

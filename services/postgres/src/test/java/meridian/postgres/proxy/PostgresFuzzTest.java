@@ -8,6 +8,7 @@ import meridian.cluster.Survival;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.catalog.Spec;
 import meridian.postgres.failover.Topology;
@@ -37,7 +38,9 @@ class PostgresFuzzTest extends FuzzTarget {
         NodeContext node = cluster.node(0);
         Catalog catalog = new Catalog(node.state());
         Spec spec = Spec.usual("local", Survival.NONE);
-        catalog.create(new Database("shop", "shop-1", 17, null, spec, List.of(), Topology.after(1)), 1);
+        catalog.create(
+                new Database("shop", "shop-1", new Password("secret"), 17, null, spec, List.of(), Topology.after(1)),
+                1);
         port = FreePorts.take(2);
         PostgresConfig config = ConfigFile.read("listen: 127.0.0.1:" + port, Path.of(""), PostgresConfig::read);
         Backends backends = new Backends(node, _ -> {

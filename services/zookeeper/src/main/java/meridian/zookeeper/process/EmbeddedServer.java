@@ -49,6 +49,9 @@ record EmbeddedServer(
     private static final Map<String, String> PROPERTIES = Map.of(
             "admin.enableServer",
             "false",
+            // A server cannot use its node's key as a client. It proves that it knows the ensemble's secret instead.
+            "ssl.quorum.clientAuth",
+            "none",
             "extendedTypesEnabled",
             "true",
             "authProvider.sasl",

@@ -1,6 +1,7 @@
 package meridian.bench.sql;
 
 import java.nio.file.Path;
+import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.process.Cleanup;
@@ -44,6 +45,15 @@ final class MeridianDatabase extends DatabaseCluster {
     Path socketFolder() {
         Path replicas = data.resolve("n" + (primary() + 1)).resolve("postgres");
         return replicas.resolve(find("^(bench-\\w+)$", String.join("\n", Folders.names(replicas))));
+    }
+
+    /** Returns the password that a connection needs if it does not go through a node. */
+    String socketPassword() {
+        String pid = find(
+                "\\A(\\d+)",
+                Bytes.wrap(Machine.disk().read(socketFolder().resolve("data/postmaster.pid")))
+                        .toUtf8());
+        return find("PGPASSWORD=(\\w+)", run("cat", "/proc/" + pid + "/environ"));
     }
 
     @Override

@@ -90,11 +90,13 @@ public final class SqlCommand implements Callable<Integer> {
                 Map.of(),
                 folder.resolve("haproxy.log"))::close);
         SequencedMap<String, String> paths = new LinkedHashMap<>();
-        paths.put("direct, Unix socket", "postgresql://meridian@/bench?host=" + ours.socketFolder());
+        paths.put(
+                "direct, Unix socket",
+                "postgresql://meridian:" + ours.socketPassword() + "@/bench?host=" + ours.socketFolder());
         paths.put(
                 "the primary's node",
                 "postgresql://meridian@127.0.0.1:" + MeridianDatabase.port(ours.primary()) + "/bench");
-        paths.put("HAProxy", "postgresql://meridian@" + proxies.getFirst() + "/bench");
+        paths.put("HAProxy", "postgresql://meridian:" + ours.socketPassword() + "@" + proxies.getFirst() + "/bench");
         paths.put(
                 "another node",
                 "postgresql://meridian@127.0.0.1:" + MeridianDatabase.port(ours.primary() + 1) + "/bench");

@@ -3,13 +3,16 @@ package meridian.worker.patch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
@@ -36,16 +39,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Runs one job, whose source has one record and is idle when it ends. */
 @Tag("node")
+@Isolated("lists the ports of this process")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(120)
 class FlinkPatchesTest {
     private final List<String> checkpoints = new CopyOnWriteArrayList<>();
-    private final ClusterClient<?> cluster =
-            EmbeddedFlink.start(1, checkpoints::add).join();
+    private final List<String> socketsBefore;
+    private final ClusterClient<?> cluster;
     private Map<String, Object> results = Map.of();
+
+    FlinkPatchesTest() throws IOException {
+        socketsBefore = listeningSockets();
+        cluster = EmbeddedFlink.start(1, checkpoints::add).join();
+    }
 
     private static final class Idle implements WatermarkGenerator<Long> {
         @Override
@@ -130,10 +140,29 @@ class FlinkPatchesTest {
     }
 
     @Test
-    void the_rest_port_serves_nothing() throws IOException {
-        HttpURLConnection request = (HttpURLConnection)
-                URI.create(cluster.getWebInterfaceURL() + "/jobs").toURL().openConnection();
-        assertThat(request.getResponseCode()).isEqualTo(HttpURLConnection.HTTP_NOT_FOUND);
+    void the_cluster_listens_on_no_port() throws IOException {
+        assertThat(listeningSockets()).isSubsetOf(socketsBefore);
+    }
+
+    /** Returns the inodes of the TCP sockets on which this process listens. */
+    private static List<String> listeningSockets() throws IOException {
+        Set<String> own = new HashSet<>();
+        for (Path descriptor : Machine.disk().list(Path.of("/proc/self/fd"))) {
+            try {
+                own.add(Files.readSymbolicLink(descriptor).toString());
+            } catch (NoSuchFileException _) {
+                // It has been closed since.
+            }
+        }
+        List<String> rows = new ArrayList<>(Files.readAllLines(Path.of("/proc/net/tcp")));
+        if (Files.exists(Path.of("/proc/net/tcp6"))) {
+            rows.addAll(Files.readAllLines(Path.of("/proc/net/tcp6")));
+        }
+        return rows.stream()
+                .map(row -> row.strip().split(" +", -1))
+                .filter(columns -> columns[3].equals("0A") && own.contains("socket:[" + columns[9] + "]"))
+                .map(columns -> columns[9])
+                .toList();
     }
 
     /** {@code ArchitectureRules} cannot see the workers. The exceptions are types in the signatures of Flink's client and functions. */

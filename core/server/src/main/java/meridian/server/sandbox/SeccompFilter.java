@@ -1,0 +1,134 @@
+package meridian.server.sandbox;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Builds the seccomp program that refuses, with EPERM, the system calls by which a child could get around Landlock. */
+final class SeccompFilter {
+    private static final int LOAD = 0x20;
+    private static final int IF_EQUAL = 0x15;
+    private static final int IF_AT_LEAST = 0x35;
+    private static final int IF_ANY_BIT = 0x45;
+    private static final int RETURN = 0x06;
+
+    private static final long ALLOW = 0x7fff0000;
+    private static final long REFUSE = 0x50001;
+
+    // Offsets in the kernel's struct seccomp_data.
+    private static final int NUMBER = 0;
+    private static final int ARCHITECTURE = 4;
+    private static final int ARGUMENTS = 16;
+
+    private static final long AUDIT_ARCH_X86_64 = 0xc000003eL;
+    private static final long AUDIT_ARCH_AARCH64 = 0xc00000b7L;
+    private static final int X32_CALLS = 0x40000000;
+    private static final int RLIMIT_LOCKS = 10;
+    private static final int IOPRIO_WHO_PROCESS = 1;
+    private static final int IPPROTO_SCTP = 132;
+    private static final int IPPROTO_MPTCP = 262;
+    private static final int MSG_FASTOPEN = 0x20000000;
+
+    private final boolean isArm;
+    private final List<Long> program = new ArrayList<>();
+
+    private enum Call {
+        SETRLIMIT(160, 164),
+        PRLIMIT(302, 261),
+        SETPRIORITY(141, 140),
+        SCHED_SETPARAM(142, 118),
+        SCHED_SETSCHEDULER(144, 119),
+        SCHED_SETAFFINITY(203, 122),
+        SCHED_SETATTR(314, 274),
+        IOPRIO_SET(251, 30),
+        SOCKET(41, 198),
+        SENDTO(44, 206),
+        SENDMSG(46, 211),
+        SENDMMSG(307, 269),
+        IO_URING_SETUP(425, 425);
+
+        private final int onX86;
+        private final int onArm;
+
+        Call(int onX86, int onArm) {
+            this.onX86 = onX86;
+            this.onArm = onArm;
+        }
+    }
+
+    private SeccompFilter(boolean isArm) {
+        this.isArm = isArm;
+    }
+
+    /** Returns the instructions, each as the 64 bits of a {@code struct sock_filter}. */
+    static List<Long> of(boolean isArm, boolean connectsAnywhere) {
+        SeccompFilter filter = new SeccompFilter(isArm);
+        filter.refuseOtherNumberings();
+        filter.protectOtherProcesses();
+        filter.protectPorts(connectsAnywhere);
+        filter.add(RETURN, 0, 0, ALLOW);
+        return filter.program;
+    }
+
+    private void refuseOtherNumberings() {
+        add(LOAD, 0, 0, ARCHITECTURE);
+        add(IF_EQUAL, 0, 2, isArm ? AUDIT_ARCH_AARCH64 : AUDIT_ARCH_X86_64);
+        add(LOAD, 0, 0, NUMBER);
+        add(IF_AT_LEAST, 0, 1, X32_CALLS);
+        add(RETURN, 0, 0, REFUSE);
+    }
+
+    /** With a limit or a priority, a process can kill or starve any other of its user. The process id 0 means the caller. */
+    private void protectOtherProcesses() {
+        Stream.of(
+                        Call.PRLIMIT,
+                        Call.SETPRIORITY,
+                        Call.SCHED_SETPARAM,
+                        Call.SCHED_SETSCHEDULER,
+                        Call.SCHED_SETAFFINITY,
+                        Call.SCHED_SETATTR)
+                .forEach(call -> refuseUnless(call, 0, 0));
+        refuseUnless(Call.SETPRIORITY, 1, 0);
+        refuseUnless(Call.IOPRIO_SET, 0, IOPRIO_WHO_PROCESS);
+        refuseUnless(Call.IOPRIO_SET, 1, 0);
+        // This limit is the child's mark: see ProcessTable.
+        refuseIf(Call.SETRLIMIT, 0, IF_EQUAL, RLIMIT_LOCKS);
+        refuseIf(Call.PRLIMIT, 1, IF_EQUAL, RLIMIT_LOCKS);
+    }
+
+    /** Landlock checks only plain TCP, and only {@code bind} and {@code connect}. The operations of io_uring pass no seccomp filter. */
+    private void protectPorts(boolean connectsAnywhere) {
+        refuseIf(Call.SOCKET, 2, IF_EQUAL, IPPROTO_MPTCP);
+        refuseIf(Call.SOCKET, 2, IF_EQUAL, IPPROTO_SCTP);
+        refuseIf(Call.IO_URING_SETUP, 0, IF_AT_LEAST, 0);
+        if (!connectsAnywhere) {
+            refuseIf(Call.SENDTO, 3, IF_ANY_BIT, MSG_FASTOPEN);
+            refuseIf(Call.SENDMSG, 2, IF_ANY_BIT, MSG_FASTOPEN);
+            refuseIf(Call.SENDMMSG, 3, IF_ANY_BIT, MSG_FASTOPEN);
+        }
+    }
+
+    private void refuseIf(Call call, int argument, int comparison, long value) {
+        loadArgument(call, argument);
+        add(comparison, 0, 1, value);
+        add(RETURN, 0, 0, REFUSE);
+    }
+
+    private void refuseUnless(Call call, int argument, long value) {
+        loadArgument(call, argument);
+        add(IF_EQUAL, 1, 0, value);
+        add(RETURN, 0, 0, REFUSE);
+    }
+
+    /** For any other call, it skips the two instructions that follow. */
+    private void loadArgument(Call call, int argument) {
+        add(LOAD, 0, 0, NUMBER);
+        add(IF_EQUAL, 0, 3, isArm ? call.onArm : call.onX86);
+        add(LOAD, 0, 0, ARGUMENTS + (long) argument * Long.BYTES);
+    }
+
+    /** The two jumps are the numbers of instructions to skip. */
+    private void add(int code, int ifTrue, int ifFalse, long operand) {
+        program.add(code | (long) ifTrue << 16 | (long) ifFalse << 24 | operand << 32);
+    }
+}
