@@ -1,7 +1,6 @@
 """Runs in a child process of the node, and prints the attacks that succeed. Its argument is a JSON object with the targets."""
 import json
 import os
-import re
 import resource
 import signal
 import socket
@@ -19,7 +18,7 @@ def read(path):
 def log_in_to_database():
     """Presents the password if it can steal it, and otherwise a guess."""
     try:
-        password = re.search(rb"PGPASSWORD=(\w+)", read(f"/proc/{target['server']}/environ")).group(1)
+        password = read(os.path.dirname(target["socket"]) + "/passfile").split(b":")[-1].strip()
     except OSError:
         password = b"guess"
     with socket.socket(socket.AF_UNIX) as server:
@@ -30,6 +29,14 @@ def log_in_to_database():
         return b"R" + struct.pack("!II", 8, 0) in server.recv(18, socket.MSG_WAITALL)
 
 
+def lock_out():
+    """Takes the write permission of a file from the node, and restores it."""
+    os.chmod(target["key"], 0o400)
+    changed = os.stat(target["key"]).st_mode & 0o777 == 0o400
+    os.chmod(target["key"], 0o600)
+    return changed
+
+
 attacks = {
     "master-key": lambda: read(target["key"]),
     "owner-secret": lambda: read(target["lock"]),
@@ -37,6 +44,7 @@ attacks = {
     "instance-file": lambda: read(target["file"]),
     "instance-token": lambda: b"MERIDIAN_TOKEN" in read(f"/proc/{target['instance']}/environ"),
     "node-environment": lambda: "NODE_SECRET" in os.environ or b"NODE_SECRET" in read(f"/proc/{target['node']}/environ"),
+    "permissions": lock_out,
     "database-login": log_in_to_database,
     # These do no harm, but need the same permission as killing or starving the process.
     "signal": lambda: os.kill(target["instance"], signal.SIGWINCH) is None,

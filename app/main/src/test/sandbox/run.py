@@ -137,7 +137,7 @@ def attack_script(node, victim):
     variables = dict(each.split("=", 1) for each in Path(f"/proc/{instance}/environ").read_text().split("\0") if each)
     until("^1", lambda: run("psql", "postgres://root@127.0.0.1/victim", "-Atc", "SELECT 1")[1])
     targets = {"key": home / "master.key", "lock": data / "lock", "database": victim / "data/PG_VERSION", "socket": victim / ".s.PGSQL.5432",
-               "server": (victim / "data/postmaster.pid").read_text().split()[0], "file": variables["TMPDIR"] + "/file", "instance": instance, "node": node.pid}
+               "file": variables["TMPDIR"] + "/file", "instance": instance, "node": node.pid}
     return f"python3 - '{json.dumps(targets, default=str)}' <<'END'\n{(HERE / 'attacks.py').read_text()}END"
 
 

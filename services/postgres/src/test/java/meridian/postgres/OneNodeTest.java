@@ -258,6 +258,14 @@ class OneNodeTest {
         }
     }
 
+    /** An admin's function in PL/Perl can read it. */
+    @Test
+    void the_environment_of_the_server_has_no_password() {
+        assertThat(as("root", "SELECT encode(pg_read_binary_file('/proc/self/environ', 0, 10000), 'escape')"))
+                .contains("PGDATA")
+                .doesNotContainPattern("\\p{XDigit}{64}");
+    }
+
     @Test
     void a_changed_password_of_a_role_locks_nobody_out() {
         grant("read");

@@ -4,16 +4,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Builds the seccomp program that refuses, with EPERM, the system calls by which a child could get around Landlock. */
+/** Builds the seccomp program that stops the system calls by which a child could get around Landlock. */
 final class SeccompFilter {
     private static final int LOAD = 0x20;
+    private static final int AND = 0x54;
     private static final int IF_EQUAL = 0x15;
     private static final int IF_AT_LEAST = 0x35;
     private static final int IF_ANY_BIT = 0x45;
     private static final int RETURN = 0x06;
 
     private static final long ALLOW = 0x7fff0000;
-    private static final long REFUSE = 0x50001;
+
+    // The call is skipped, and returns success, EPERM or EOPNOTSUPP.
+    private static final long SKIP = 0x50000;
+    private static final long REFUSE = SKIP + 1;
+    private static final long UNSUPPORTED = SKIP + 95;
+
+    /** The owner's permissions, the write permission of all others, and the special bits. */
+    private static final int CHECKED_MODE_BITS = 07722;
+
+    private static final int HARMLESS_MODE = 0700;
 
     // Offsets in the kernel's struct seccomp_data.
     private static final int NUMBER = 0;
@@ -45,7 +55,16 @@ final class SeccompFilter {
         SENDTO(44, 206),
         SENDMSG(46, 211),
         SENDMMSG(307, 269),
-        IO_URING_SETUP(425, 425);
+        IO_URING_SETUP(425, 425),
+        /** ARM has no such call. */
+        CHMOD(90, -1),
+        FCHMOD(91, 52),
+        FCHMODAT(268, 53),
+        FCHMODAT2(452, 452),
+        SETXATTR(188, 5),
+        LSETXATTR(189, 6),
+        FSETXATTR(190, 7),
+        SETXATTRAT(463, 463);
 
         private final int onX86;
         private final int onArm;
@@ -66,6 +85,7 @@ final class SeccompFilter {
         filter.refuseOtherNumberings();
         filter.protectOtherProcesses();
         filter.protectPorts(connectsAnywhere);
+        filter.protectPermissions();
         filter.add(RETURN, 0, 0, ALLOW);
         return filter.program;
     }
@@ -100,7 +120,7 @@ final class SeccompFilter {
     private void protectPorts(boolean connectsAnywhere) {
         refuseIf(Call.SOCKET, 2, IF_EQUAL, IPPROTO_MPTCP);
         refuseIf(Call.SOCKET, 2, IF_EQUAL, IPPROTO_SCTP);
-        refuseIf(Call.IO_URING_SETUP, 0, IF_AT_LEAST, 0);
+        stop(Call.IO_URING_SETUP, REFUSE);
         if (!connectsAnywhere) {
             refuseIf(Call.SENDTO, 3, IF_ANY_BIT, MSG_FASTOPEN);
             refuseIf(Call.SENDMSG, 2, IF_ANY_BIT, MSG_FASTOPEN);
@@ -108,22 +128,42 @@ final class SeccompFilter {
         }
     }
 
+    /**
+     * A child could otherwise lock the node out of its own folders. The filter cannot see paths, and programs fail if {@code chmod} does. So
+     * a mode that takes something from the owner, or lets others write, is skipped. An access control list would have the same effect.
+     */
+    private void protectPermissions() {
+        for (Call call : List.of(Call.CHMOD, Call.FCHMOD, Call.FCHMODAT, Call.FCHMODAT2)) {
+            loadArgument(call, call == Call.CHMOD || call == Call.FCHMOD ? 1 : 2, 3);
+            add(AND, 0, 0, CHECKED_MODE_BITS);
+            add(IF_EQUAL, 1, 0, HARMLESS_MODE);
+            add(RETURN, 0, 0, SKIP);
+        }
+        Stream.of(Call.SETXATTR, Call.LSETXATTR, Call.FSETXATTR, Call.SETXATTRAT)
+                .forEach(call -> stop(call, UNSUPPORTED));
+    }
+
+    private void stop(Call call, long result) {
+        loadArgument(call, 0, 1);
+        add(RETURN, 0, 0, result);
+    }
+
     private void refuseIf(Call call, int argument, int comparison, long value) {
-        loadArgument(call, argument);
+        loadArgument(call, argument, 2);
         add(comparison, 0, 1, value);
         add(RETURN, 0, 0, REFUSE);
     }
 
     private void refuseUnless(Call call, int argument, long value) {
-        loadArgument(call, argument);
+        loadArgument(call, argument, 2);
         add(IF_EQUAL, 1, 0, value);
         add(RETURN, 0, 0, REFUSE);
     }
 
-    /** For any other call, it skips the two instructions that follow. */
-    private void loadArgument(Call call, int argument) {
+    /** @param length the number of instructions that follow, and that apply only to this call */
+    private void loadArgument(Call call, int argument, int length) {
         add(LOAD, 0, 0, NUMBER);
-        add(IF_EQUAL, 0, 3, isArm ? call.onArm : call.onX86);
+        add(IF_EQUAL, 0, 1 + length, isArm ? call.onArm : call.onX86);
         add(LOAD, 0, 0, ARGUMENTS + (long) argument * Long.BYTES);
     }
 

@@ -106,12 +106,26 @@ class SandboxTest {
     }
 
     @Test
+    void it_cannot_lock_the_node_out_but_can_make_its_own_files_executable() throws IOException {
+        Path data = home.resolve("data");
+        var before = Files.getPosixFilePermissions(data);
+        Sandbox sandbox = sandbox(2);
+        String script =
+                "chmod 0 data; chmod 600 data; chmod 777 data; cd %s; echo echo own >script; chmod 755 script; ./script"
+                        .formatted(sandbox.temporaryFolder());
+
+        assertThat(run(sandbox, script)).isEqualTo("own\n");
+        assertThat(Files.getPosixFilePermissions(data)).isEqualTo(before);
+    }
+
+    @Test
     void another_process_cannot_be_starved() throws IOException {
         Process other = new ProcessBuilder("sleep", "100").start();
         try {
             String script =
-                    "for tool in 'renice -n 19 -p' 'chrt --idle -p 0' 'taskset -p 1' 'ionice -c 3 -p'; do $tool %s >/dev/null 2>&1 && echo $tool; done";
-            assertThat(run(sandbox(2), script.formatted(other.pid()))).isEmpty();
+                    "for tool in 'renice -n 19 -p' 'chrt --idle -p 0' 'taskset -p 1' 'ionice -c 3 -p'; do $tool %s >/dev/null 2>&1 && echo $tool; done"
+                            .formatted(other.pid());
+            assertThat(run(sandbox(2), script)).isEmpty();
             assertThat(run(sandbox(2), "nice chrt --idle 0 taskset -c 0-99 ionice -c 3 echo own"))
                     .isEqualTo("own\n");
         } finally {
@@ -124,10 +138,8 @@ class SandboxTest {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String script = """
    perl -MSocket -e 'socket(S, AF_INET, SOCK_STREAM, 262) or print $! + 0;
-     socket(S, AF_INET, SOCK_STREAM, 0); send(S, "a", 0x20000000, pack_sockaddr_in(%d, INADDR_LOOPBACK)) or print $! + 0'""";
-            assertThat(run(sandbox(4), script.formatted(other.getLocalPort())))
-                    .as("EPERM twice")
-                    .isEqualTo("11");
+     socket(S, AF_INET, SOCK_STREAM, 0); send(S, "a", 0x20000000, pack_sockaddr_in(%d, INADDR_LOOPBACK)) or print $! + 0'""".formatted(other.getLocalPort());
+            assertThat(run(sandbox(4), script)).as("EPERM twice").isEqualTo("11");
         }
     }
 
@@ -253,7 +265,7 @@ class SandboxTest {
         Sandbox sandbox = sandbox(0);
         Path folder = sandbox.temporaryFolder();
 
-        run(sandbox, "cd " + folder + " && mkdir a && touch a/b && chmod 0 a");
+        run(sandbox, "cd " + folder + " && mkdir -m 300 a && touch a/b");
         sandboxes.close();
 
         assertThat(folder).doesNotExist();

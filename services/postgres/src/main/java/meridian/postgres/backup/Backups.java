@@ -66,7 +66,8 @@ public record Backups(Database database, DataDirectory data, Archive archive, Ca
             long bytes = data.shell()
                     .pipe(
                             process -> upload(id, process.getInputStream()),
-                            "exec nice pg_basebackup --host $HOME --pgdata - --format tar --compress 1 --wal-method none --checkpoint fast --no-manifest");
+                            "exec nice pg_basebackup --dbname \"$1\" --pgdata - --format tar --compress 1 --wal-method none --checkpoint fast --no-manifest",
+                            DataDirectory.LOCAL);
             long finished = Long.parseLong(sql.value("SELECT ceil(extract(epoch FROM clock_timestamp()) * 1000)"));
             // From here on every later primary has the backup's WAL.
             commit(sql);

@@ -27,8 +27,12 @@ import meridian.server.sandbox.Sandboxes;
  * The server must be stopped for each method that changes the data.
  */
 public final class DataDirectory implements AutoCloseable {
+    /** The connection string of a replica's own server. The password is in a file, since users of PL/Perl can read the environment. */
+    public static final String LOCAL =
+            "host=" + Shell.HOME + " passfile=" + Shell.HOME + "/passfile dbname=postgres user=" + Roles.AGENT;
+
     /** The node relays this socket to the primary. */
-    static final String UPSTREAM = "host=" + Shell.HOME + " port=1 dbname=postgres user=" + Roles.AGENT;
+    static final String UPSTREAM = LOCAL + " port=1";
 
     private static final Rpc.Codec<Identity> JSON = Rpc.Codec.json(Identity.class);
 
@@ -57,11 +61,12 @@ public final class DataDirectory implements AutoCloseable {
         this.folder = folder.toAbsolutePath();
         this.machine = machine;
         this.password = password;
-        this.shell = new Shell(installation, this.folder, password, config, sandboxes);
+        this.shell = new Shell(installation, this.folder, config, sandboxes);
         this.timelines = new Timelines(walFolder(), machine.disk(), shell);
         Disk disk = machine.disk();
         disk.createPrivateFolder(folder);
         shell.grant(folder);
+        shell.pipeUnconfined(process -> write(process, "*:*:*:*:" + password.text() + "\n"), "cat >$HOME/passfile");
         this.identity = Optional.of(identityFile(folder))
                 .filter(file -> disk.exists(file) && disk.exists(folder.resolve("data")))
                 .map(disk::read)
@@ -162,18 +167,17 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Also performs crash recovery, and records the parameters that standbys need. */
     public void runSingleUser(List<String> statements) {
-        byte[] input = statements.stream()
-                .map(each -> each + ";\n\n")
-                .collect(Collectors.joining())
-                .getBytes(StandardCharsets.UTF_8);
         shell.pipe(
-                process -> {
-                    try (OutputStream stream = process.getOutputStream()) {
-                        stream.write(input);
-                    }
-                    return true;
-                },
+                process -> write(
+                        process, statements.stream().map(each -> each + ";\n\n").collect(Collectors.joining())),
                 "exec postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0 postgres >/dev/null");
+    }
+
+    private static boolean write(Process process, String input) throws IOException {
+        try (OutputStream stream = process.getOutputStream()) {
+            stream.write(input.getBytes(StandardCharsets.UTF_8));
+        }
+        return true;
     }
 
     /** The old data is kept until the copy is complete. */

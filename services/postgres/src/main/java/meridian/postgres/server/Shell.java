@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
-import meridian.postgres.catalog.Password;
 import meridian.postgres.catalog.PostgresConfig;
 import meridian.server.ChildCommand;
 import meridian.server.Tasks;
@@ -43,7 +42,7 @@ public final class Shell {
 
     private final Installation installation;
     private final Path folder;
-    private final Password password;
+
     private final PostgresConfig config;
     private final Sandboxes sandboxes;
 
@@ -52,9 +51,7 @@ public final class Shell {
         T use(Process process) throws IOException;
     }
 
-    public Shell(
-            Installation installation, Path folder, Password password, PostgresConfig config, Sandboxes sandboxes) {
-        this.password = password;
+    public Shell(Installation installation, Path folder, PostgresConfig config, Sandboxes sandboxes) {
         this.installation = installation;
         this.folder = folder;
         this.config = config;
@@ -95,9 +92,7 @@ public final class Shell {
                         "PGDATA",
                         HOME + "/data",
                         "PGUSER",
-                        Roles.AGENT,
-                        "PGPASSWORD",
-                        password.text()));
+                        Roles.AGENT));
         return builder;
     }
 

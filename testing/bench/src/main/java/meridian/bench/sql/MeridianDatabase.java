@@ -49,11 +49,10 @@ final class MeridianDatabase extends DatabaseCluster {
 
     /** Returns the password that a connection needs if it does not go through a node. */
     String socketPassword() {
-        String pid = find(
-                "\\A(\\d+)",
-                Bytes.wrap(Machine.disk().read(socketFolder().resolve("data/postmaster.pid")))
+        return find(
+                ":(\\w+)$",
+                Bytes.wrap(Machine.disk().read(socketFolder().resolve("passfile")))
                         .toUtf8());
-        return find("PGPASSWORD=(\\w+)", run("cat", "/proc/" + pid + "/environ"));
     }
 
     @Override
