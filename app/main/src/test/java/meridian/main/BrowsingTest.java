@@ -100,9 +100,7 @@ class BrowsingTest {
             };
             assertThat(get("keys/spaces", anna).findValuesAsText("name")).containsExactly("own");
             assertThat(get("keys?space=own", anna).findValuesAsText("name")).containsExactly("a/");
-            assertThat(get("cache/keys", anna).path("message").asText())
-                    .as("SCAN needs all keys")
-                    .startsWith("NOPERM");
+            assertThat(get("cache/keys", anna).toString()).contains("own:1").doesNotContain("hidden");
             for (String path :
                     List.of("keys?space=hidden", "keys?space=absent", "key?space=own&key=b", "keys/watch?space=own")) {
                 assertThat(get(path, anna).path("message").asText()).as(path).contains("do not allow");

@@ -16,7 +16,7 @@ import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
 
-/** The console's list of keys, with their types, TTLs and sizes. It needs the permissions of SCAN. */
+/** The console's list of keys, with their types, TTLs and sizes. Like SCAN, it has those that the user may read. */
 record CacheKeysPage(LocalClient cache) implements AdminAuth.Page {
     private static final int SCANS_MAX = 200;
 

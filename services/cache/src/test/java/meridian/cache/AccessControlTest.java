@@ -144,8 +144,7 @@ class AccessControlTest {
                 "lpop drop:l",
                 "rename drop:a own:a",
                 "sunionstore own:s drop:s",
-                "keys *",
-                "scan 0",
+                "sort own:l by shown:*",
                 "randomkey",
                 "client list",
                 "client kill id 1",
@@ -160,6 +159,23 @@ class AccessControlTest {
     void is_denied(String line) {
         try (RespClient client = login("anna", "secret")) {
             assertThat(client.request(line.split(" ", -1))).asString().startsWith("-NOPERM");
+        }
+    }
+
+    @Test
+    void keys_and_scan_return_what_the_user_may_read() {
+        try (RespClient root = login("root", "secret");
+                RespClient client = login("anna", "secret")) {
+            root.request("mset", "own:listed", "1", "shown:listed", "1", "drop:listed", "1", "other:listed", "1");
+
+            assertThat(List.of(
+                            client.request("keys", "*:listed"),
+                            client.request("scan", "0", "match", "*:listed", "count", "1000"),
+                            client.request("eval", "return redis.call('keys', '*:listed')", "0")))
+                    .allSatisfy(reply -> assertThat(reply)
+                            .asString()
+                            .contains("own:listed", "shown:listed")
+                            .doesNotContain("drop", "other"));
         }
     }
 

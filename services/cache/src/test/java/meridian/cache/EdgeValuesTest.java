@@ -77,8 +77,10 @@ class EdgeValuesTest {
     }
 
     private void compare(String... command) {
-        String expected = normalize(command[0], theirs.request(command));
         String actual = normalize(command[0], ours.request(command));
+        String expected = SameAsRedisTest.isAcceptedOnlyByOldRedis(actual)
+                ? actual
+                : normalize(command[0], theirs.request(command));
         if (!expected.equals(actual)
                 && !NEWER_ERRORS.matcher(command[0] + " " + actual).lookingAt()) {
             differences.add(List.of(command) + "\n  redis: " + expected + "\n  ours:  " + actual);

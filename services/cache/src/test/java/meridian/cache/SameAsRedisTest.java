@@ -83,8 +83,9 @@ class SameAsRedisTest {
                 RespClient own = new RespClient(local.address().port())) {
             for (int i = 0; i < COMMANDS && different.size() < 40; i++) {
                 String[] command = commands.nextTimeless();
-                String expected = plain(command[0], remote.request(command));
                 String actual = plain(command[0], own.request(command));
+                String expected =
+                        isAcceptedOnlyByOldRedis(actual) ? actual : plain(command[0], remote.request(command));
                 if (!expected.equals(actual)) {
                     different.add(i + ": " + String.join(" ", command) + "\n    redis: " + expected + "\n    ours:  "
                             + actual);
@@ -94,6 +95,11 @@ class SameAsRedisTest {
         assertThat(different.size())
                 .as("seed %d%n%s", seed, String.join("\n", different))
                 .isZero();
+    }
+
+    /** Redis 7.0 lets XSETID go below a deleted entry. It must not get such a command, or the two states would differ from then on. */
+    static boolean isAcceptedOnlyByOldRedis(String reply) {
+        return reply.contains("smaller than current max_deleted_entry_id");
     }
 
     /** What the long run can only compare roughly. Each pair of commands is one transaction, in which hardly any time passes. */

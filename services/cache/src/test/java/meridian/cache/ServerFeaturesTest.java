@@ -58,6 +58,46 @@ class ServerFeaturesTest {
         assertThat(other.read()).isEqualTo(List.of("$list", "$a"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+  redis.error_reply('RATE_LIMITED x') | -RATE_LIMITED x
+  redis.error_reply('-My error')      | -My error
+  redis.error_reply('failed')         | -ERR failed
+  bit.tohex(65535, -2147483648)       | $0000FFFF
+  """)
+    void a_script_replies_as_in_redis(String value, String reply) {
+        assertThat(client.request("eval", "return " + value, "0")).isEqualTo(reply);
+    }
+
+    /** Redis refuses this since version 7.2. */
+    @Test
+    void the_id_of_a_deleted_entry_is_never_used_again() {
+        List.of("xadd x 1-0 a b", "xadd x 2-0 a b", "xdel x 2-0").forEach(this::run);
+        assertThat(run("xsetid x 1-5")).contains("max_deleted_entry_id");
+    }
+
+    @Test
+    void a_broadcast_has_one_message_for_each_prefix() {
+        other.request("hello", "3");
+        other.request("client", "tracking", "on", "bcast", "prefix", "a", "prefix", "b");
+        run("mset a1 1 b1 1 a2 1 c1 1");
+        assertThat(List.of(other.read(), other.read()))
+                .asString()
+                .isEqualTo("[[$invalidate, [$a1, $a2]], [$invalidate, [$b1]]]");
+    }
+
+    @Test
+    void monitoring_tools_get_the_last_save_and_the_memory() {
+        run("set k v");
+        assertThat(run("lastsave"))
+                .isEqualTo(":"
+                        + ((List<?>) client.request("time"))
+                                .getFirst()
+                                .toString()
+                                .substring(1));
+        assertThat(run("memory stats")).contains("$keys.count, :1");
+    }
+
     @Test
     void a_damaged_hyperloglog_is_an_error() {
         run("pfadd p a");

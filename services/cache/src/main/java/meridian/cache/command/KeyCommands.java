@@ -11,6 +11,7 @@ import meridian.cache.data.Keyspace;
 import meridian.cache.data.SortedSet;
 import meridian.cache.data.Stream;
 import meridian.cache.data.Type;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Command;
@@ -278,8 +279,16 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().peek(key) == Keyspace.NONE);
+        retainVisible(call, found);
         call.reply().bulks(found);
+    }
+
+    /** Removes the keys that have expired, and those that the client may not read. */
+    private static void retainVisible(Call call, List<byte[]> keys) {
+        if (!call.isAllowed(Args.of("randomkey"))) {
+            keys.removeIf(key -> !call.isAllowed(Args.of("get", key)));
+        }
+        keys.removeIf(key -> call.db().peek(key) == Keyspace.NONE);
     }
 
     private static void scan(Call call) {
@@ -291,7 +300,7 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().peek(key) == Keyspace.NONE);
+        retainVisible(call, found);
         walk.reply(call.reply(), next, found);
     }
 

@@ -56,6 +56,8 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
                         .map(name -> command.name().equals("psubscribe") ? matching(name) : single(name))
                         .map(names -> new RequiredPermission(CHANNELS, Action.READ, names))
                         .toList();
+            // They return only the keys that the user may read.
+            case "keys", "scan" -> List.of();
             case "pubsub" -> List.of(new RequiredPermission(CHANNELS, Action.READ, ALL));
             case "client" -> adminFor(args[1], "list", "kill", "unblock");
             case "function" -> adminFor(args[1], "load", "delete", "flush", "restore", "kill", "dump", "list");

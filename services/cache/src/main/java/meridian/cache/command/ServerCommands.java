@@ -48,6 +48,11 @@ final class ServerCommands {
                 call.reply().bulk(Long.toString(now % SECOND * MICROS));
             }),
             OF.other(
+                    "lastsave",
+                    1,
+                    "Returns the time of the start, as Redis does until its first snapshot.",
+                    call -> call.reply().number(call.cache().startMillis() / SECOND)),
+            OF.other(
                     "flushdb",
                     -1,
                     "Removes all keys of a database.",
@@ -340,10 +345,31 @@ final class ServerCommands {
                     call.reply().number(call.db().keys().entryBytesWithValue(address));
                 }
             }
+            case "stats" -> memoryStats(call.cache(), call.reply());
             case "doctor" -> call.reply().verbatim("See `meridian status`.");
             case "purge" -> call.reply().ok();
             default -> throw CommandError.unknownSubcommand(call);
         }
+    }
+
+    /** It has the fields of Redis that have a meaning here. */
+    private static void memoryStats(Cache cache, Reply reply) {
+        long keys =
+                cache.databases().stream().mapToLong(each -> each.keys().size()).sum();
+        Map<String, Long> fields = new TreeMap<>(Map.of(
+                "total.allocated",
+                cache.usedBytes(),
+                "dataset.bytes",
+                cache.usedBytes(),
+                "keys.count",
+                keys,
+                "keys.bytes-per-key",
+                keys == 0 ? 0 : cache.usedBytes() / keys));
+        reply.map(fields.size());
+        fields.forEach((name, value) -> {
+            reply.bulk(name);
+            reply.number(value);
+        });
     }
 
     private static void access(Call call) {

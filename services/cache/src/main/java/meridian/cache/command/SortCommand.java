@@ -74,7 +74,7 @@ final class SortCommand {
     /** A pattern can read any key. */
     private void requireAccess() {
         if ((by != null && contains(by, '*')) || got.stream().anyMatch(pattern -> contains(pattern, '*'))) {
-            call.requireAllowed(Args.of("keys", "*"));
+            call.requireAllowed(Args.of("randomkey"));
         }
     }
 

@@ -366,6 +366,9 @@ final class StreamCommands {
             throw new CommandError(CommandError.NO_KEY);
         }
         require(
+                id.compareTo(stream.maxDeleted()) >= 0,
+                "ERR The ID specified in XSETID is smaller than current max_deleted_entry_id");
+        require(
                 stream.isEmpty() || id.compareTo(stream.entries().lastKey()) >= 0,
                 "ERR The ID specified in XSETID is smaller than the target stream top item");
         require(

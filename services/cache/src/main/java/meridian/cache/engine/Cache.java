@@ -187,6 +187,10 @@ public final class Cache {
         return (int) ((now - begin) / SECOND);
     }
 
+    public long startMillis() {
+        return begin;
+    }
+
     public long uptimeSeconds() {
         return (now - begin) / SECOND;
     }
@@ -259,6 +263,7 @@ public final class Cache {
     /** Sends all that was written. */
     public void flush() {
         journal.send();
+        nearCaches().sendBatches();
         outbox.flush();
     }
 

@@ -80,6 +80,13 @@ public final class Call {
         }
     }
 
+    /** Returns whether the client has the permissions of another command. */
+    public boolean isAllowed(byte[][] other) {
+        return !frame.isClients()
+                || cache.rules()
+                        .allows(client, Objects.requireNonNull(cache.commands().find(other[0])), other);
+    }
+
     /** One value must not take most of the cache's memory. */
     public void requireCapacity(long bytes) {
         // The limit may have been higher when a replayed command was accepted.

@@ -4,9 +4,13 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 import meridian.cache.engine.Client.Tracking;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,7 @@ final class ClientTracking {
     private static final long BYTES_MAX = 64 << 20;
 
     private static final int READER_BYTES = 64;
+    private static final int BATCH_BYTES_MAX = 1 << 20;
 
     private static final String CHANNEL = "__redis__:invalidate";
 
@@ -26,10 +31,14 @@ final class ClientTracking {
     private final SequencedMap<BlockedClients.Watched, Set<Long>> readers = new LinkedHashMap<>();
 
     private final Set<Client> broadcast = new HashSet<>();
+    /** The changed keys that each broadcast client is about to get, by prefix. */
+    private final Map<Client, Map<Bytes, Set<Bytes>>> batches = new LinkedHashMap<>();
+
     private final Cache cache;
     private final Outbox outbox;
     private final Command get;
     private long bytes;
+    private long batchBytes;
 
     ClientTracking(Cache cache, Outbox outbox, CommandTable commands) {
         this.get = commands.find("get").orElseThrow();
@@ -47,6 +56,7 @@ final class ClientTracking {
     void stop(Client client) {
         client.setTracking(null);
         broadcast.remove(client);
+        batches.remove(client);
         // Its stale entries are skipped later.
     }
 
@@ -82,13 +92,37 @@ final class ClientTracking {
         }
         for (Client client : List.copyOf(broadcast)) {
             Tracking tracking = client.tracking();
-            if (tracking != null
-                    && (tracking.prefixes().isEmpty()
-                            || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))
-                    && cache.rules().allows(client, get, Args.of("get", key))) {
-                report(client, key, by);
+            if (tracking != null && !(tracking.noLoop() && client == by)) {
+                (tracking.prefixes().isEmpty() ? Stream.of(new byte[0]) : tracking.prefixes().stream())
+                        .filter(prefix -> isPrefix(prefix, key))
+                        .findFirst()
+                        .filter(_ -> cache.rules().allows(client, get, Args.of("get", key)))
+                        .ifPresent(prefix -> addToBatch(client, prefix, key));
             }
         }
+        if (batchBytes > BATCH_BYTES_MAX) {
+            sendBatches();
+        }
+    }
+
+    private void addToBatch(Client client, byte[] prefix, byte[] key) {
+        batches.computeIfAbsent(client, _ -> new TreeMap<>())
+                .computeIfAbsent(Bytes.wrap(prefix), _ -> new TreeSet<>())
+                .add(Bytes.wrap(key));
+        batchBytes += Client.entryBytes(key);
+    }
+
+    /** Sends each broadcast client one message for each of its prefixes that has changed keys. */
+    void sendBatches() {
+        batchBytes = 0;
+        if (batches.isEmpty()) {
+            return;
+        }
+        // A client that exceeds its limit is removed from the map.
+        Map<Client, Map<Bytes, Set<Bytes>>> due = new LinkedHashMap<>(batches);
+        batches.clear();
+        due.forEach((client, byPrefix) -> byPrefix.values()
+                .forEach(keys -> push(client, keys.stream().map(Bytes::array).toList())));
     }
 
     private static boolean isPrefix(byte[] prefix, byte[] key) {
@@ -98,7 +132,7 @@ final class ClientTracking {
     void report(Client client, byte[] key, @Nullable Client by) {
         Tracking tracking = client.tracking();
         if (tracking != null && !(tracking.noLoop() && client == by)) {
-            push(client, tracking, key);
+            push(client, List.of(key));
         }
     }
 
@@ -108,16 +142,15 @@ final class ClientTracking {
         readers.values().forEach(ids -> connected(ids).forEach(all::add));
         readers.clear();
         bytes = 0;
-        for (Client client : all) {
-            Tracking tracking = client.tracking();
-            if (tracking != null) {
-                push(client, tracking, null);
-            }
-        }
+        all.forEach(client -> push(client, List.of()));
     }
 
-    /** @param key null for all keys */
-    private void push(Client client, Tracking tracking, byte @Nullable [] key) {
+    /** @param keys none stands for all */
+    private void push(Client client, List<byte[]> keys) {
+        Tracking tracking = client.tracking();
+        if (tracking == null) {
+            return;
+        }
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
         if (to == null && client.isResp3()) {
             outbox.push(client, 0, reply -> {
@@ -128,11 +161,11 @@ final class ClientTracking {
         }
         // A RESP2 client that has not subscribed would take the message for the reply to its next command.
         if (to != null && to.user().equals(client.user()) && (to.isResp3() || (to != client && to.isSubscribed()))) {
-            outbox.push(to, key == null ? 0 : key.length, reply -> write(reply, key));
+            outbox.push(to, keys.stream().mapToLong(key -> key.length).sum(), reply -> write(reply, keys));
         }
     }
 
-    private static void write(Reply reply, byte @Nullable [] key) {
+    private static void write(Reply reply, List<byte[]> keys) {
         if (reply.isResp3()) {
             reply.push(2);
             reply.bulk("invalidate");
@@ -141,11 +174,10 @@ final class ClientTracking {
             reply.bulk("message");
             reply.bulk(CHANNEL);
         }
-        if (key == null) {
+        if (keys.isEmpty()) {
             reply.nothing();
         } else {
-            reply.array(1);
-            reply.bulk(key);
+            reply.bulks(keys);
         }
     }
 }

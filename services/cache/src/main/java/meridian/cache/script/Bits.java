@@ -31,7 +31,7 @@ final class Bits {
             public Varargs invoke(Varargs arguments) {
                 int digits = arguments.optint(2, HEX_DIGITS);
                 String hex = String.format("%08x", bits(arguments.checkvalue(1)));
-                String shown = hex.substring(HEX_DIGITS - Math.min(HEX_DIGITS, Math.abs(digits)));
+                String shown = hex.substring(HEX_DIGITS - (int) Math.min(HEX_DIGITS, Math.abs((long) digits)));
                 return valueOf(digits < 0 ? shown.toUpperCase(Locale.ROOT) : shown);
             }
         });

@@ -3,7 +3,6 @@ package meridian.cache.script;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
-import java.util.regex.Pattern;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Reply;
@@ -16,7 +15,6 @@ import org.luaj.vm2.Varargs;
 /** The library {@code redis}, by which a script runs commands. */
 final class RedisLibrary {
     private static final ScopedValue<RedisLibrary> CURRENT = ScopedValue.newInstance();
-    private static final Pattern ERROR_CODE = Pattern.compile("-?[A-Z]+ .*", Pattern.DOTALL);
 
     private final Call call;
     private final boolean readOnly;
@@ -73,10 +71,11 @@ final class RedisLibrary {
         return redis;
     }
 
+    /** As in Redis, the first of several words is the error's code. */
     private static LuaTable errorReply(String text) {
+        String message = text.startsWith("-") ? text.substring(1) : text;
         return Conversion.table(
-                "err",
-                LuaValue.valueOf(ERROR_CODE.matcher(text).matches() ? text.replaceFirst("^-", "") : "ERR " + text));
+                "err", LuaValue.valueOf((message.contains(" ") ? message : "ERR " + message).stripTrailing()));
     }
 
     private static LuaValue raiseError(LuaValue reply) {
@@ -99,14 +98,14 @@ final class RedisLibrary {
             throw new LuaError("Commands cannot be called while a library is loaded");
         }
         if (arguments.narg() == 0) {
-            return errorReply("Please specify at least one argument for this redis lib call");
+            return errorReply("ERR Please specify at least one argument for this redis lib call");
         }
         byte[][] args = new byte[arguments.narg()][];
         long length = 0;
         for (int i = 0; i < args.length; i++) {
             LuaValue word = arguments.arg(i + 1);
             if (!word.isstring()) {
-                return errorReply("Lua redis lib command arguments must be strings or integers");
+                return errorReply("ERR Lua redis lib command arguments must be strings or integers");
             }
             args[i] = Conversion.text(word);
             length += args[i].length;
