@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.files.maintenance.BucketMaintenance;
 import meridian.store.Outbox;
@@ -282,6 +283,29 @@ class AwsSdkTest extends WithFiles {
         assertThat(all.versions().stream().map(each -> each.versionId())).containsExactly(kept);
         assertThat(all.deleteMarkers()).isEmpty();
         assertThat(s3.listMultipartUploads(b -> b.bucket(BOX)).uploads()).hasSize(1);
+    }
+
+    @Test
+    void a_lifecycle_rule_keeps_the_newest_noncurrent_versions() {
+        s3.createBucket(b -> b.bucket("history"));
+        s3.putBucketVersioning(b -> b.bucket("history").versioningConfiguration(c -> c.status("Enabled")));
+        List<String> ids = Stream.generate(
+                        () -> s3.putObject(b -> b.bucket("history").key("k"), RequestBody.empty())
+                                .versionId())
+                .limit(5)
+                .toList();
+        s3.putBucketLifecycleConfiguration(b -> b.bucket("history")
+                .lifecycleConfiguration(c -> c.rules(LifecycleRule.builder()
+                        .status("Enabled")
+                        .filter(f -> f.prefix(""))
+                        .noncurrentVersionExpiration(e -> e.noncurrentDays(1).newerNoncurrentVersions(2))
+                        .build())));
+
+        afterDays(3);
+
+        assertThat(s3.listObjectVersions(b -> b.bucket("history")).versions())
+                .map(each -> each.versionId())
+                .isEqualTo(ids.reversed().subList(0, 3));
     }
 
     private void afterDays(int days) {

@@ -56,19 +56,23 @@ public record BucketMaintenance(ObjectStore objects) {
         Stream<ObjectVersion> older = bucket.setting(Bucket.VERSIONING).isPresent()
                 ? objects.listings().older(name, newest.time())
                 : Stream.empty();
-        LongSummaryStatistics old = Stream.concat(Stream.of(newest), older)
+        LongSummaryStatistics old = new LongSummaryStatistics();
+        Stream.concat(Stream.of(newest), older)
                 .gather(Gatherers.windowSliding(2))
                 .filter(pair -> pair.size() == 2)
-                .mapToLong(pair -> {
+                .forEach(pair -> {
                     ObjectVersion version = pair.getLast();
                     if (rules.stream()
-                            .anyMatch(rule ->
-                                    rule.expires(key, version, pair.getFirst().modified(), now))) {
+                            .anyMatch(rule -> rule.expires(
+                                    key,
+                                    version,
+                                    old.getCount(),
+                                    pair.getFirst().modified(),
+                                    now))) {
                         expire(bucket, name, version.id(), version, newest);
                     }
-                    return version.size();
-                })
-                .summaryStatistics();
+                    old.accept(version.size());
+                });
         if ((!newest.isMarker() || old.getCount() == 0)
                 && rules.stream().anyMatch(rule -> rule.expires(key, newest, now))) {
             expire(bucket, name, newest.isMarker() ? newest.id() : "", newest, newest);

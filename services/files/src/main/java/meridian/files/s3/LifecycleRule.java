@@ -22,6 +22,8 @@ import meridian.s3.Xml;
 /** Lifecycle rule: when objects, old versions and incomplete uploads expire. */
 public final class LifecycleRule {
     private static final int ID_LENGTH_MAX = 255;
+    private static final int NONCURRENT_KEPT_MAX = 100;
+    private static final String NONCURRENT_KEPT = "NewerNoncurrentVersions";
 
     private final String id;
     private final boolean enabled;
@@ -30,6 +32,7 @@ public final class LifecycleRule {
     private final Optional<Instant> date;
     private final Optional<Duration> current;
     private final Optional<Duration> noncurrent;
+    private final int noncurrentKept;
     private final Optional<Duration> uploads;
     private final boolean markers;
 
@@ -53,7 +56,17 @@ public final class LifecycleRule {
                 .forEach(tag -> tags.put(tag.text("Key"), tag.text("Value")));
         date = expiration.texts("Date").stream().findFirst().map(Instant::parse);
         current = days(expiration, "Days");
-        noncurrent = days(rule.at("NoncurrentVersionExpiration").only("NoncurrentDays"), "NoncurrentDays");
+        Xml old = rule.at("NoncurrentVersionExpiration").only("NoncurrentDays", NONCURRENT_KEPT);
+        noncurrentKept = old.texts(NONCURRENT_KEPT).stream()
+                .findFirst()
+                .map(Integer::parseInt)
+                .orElse(0);
+        S3Error.InvalidArgument.unless(
+                old.texts(NONCURRENT_KEPT).isEmpty() || (noncurrentKept >= 1 && noncurrentKept <= NONCURRENT_KEPT_MAX),
+                NONCURRENT_KEPT + " must be from 1 to " + NONCURRENT_KEPT_MAX + ".");
+        // MinIO accepts a count without days.
+        noncurrent =
+                days(old, "NoncurrentDays").or(() -> Optional.of(Duration.ZERO).filter(_ -> noncurrentKept > 0));
         uploads = days(rule.at("AbortIncompleteMultipartUpload"), "DaysAfterInitiation");
         markers = expiration.text("ExpiredObjectDeleteMarker").equals("true");
     }
@@ -149,8 +162,9 @@ public final class LifecycleRule {
                 || expiry(key, newest).filter(now::isAfter).isPresent();
     }
 
-    public boolean expires(String key, ObjectVersion old, Instant replaced, Instant now) {
-        return concerns(key, old.labels()) && isOver(noncurrent, replaced, now);
+    /** @param newer the number of the key's noncurrent versions that are newer than this one */
+    public boolean expires(String key, ObjectVersion old, long newer, Instant replaced, Instant now) {
+        return newer >= noncurrentKept && concerns(key, old.labels()) && isOver(noncurrent, replaced, now);
     }
 
     public boolean aborts(Upload upload, Instant now) {
