@@ -7,7 +7,9 @@ import surrogate from "http-cache-tests/tests/surrogate-control.mjs";
 const [name, file, ...thresholds] = process.argv.slice(2);
 const suites = [...standard, surrogate];
 const results = JSON.parse(readFileSync(file, "utf8"));
-const tests = suites.flatMap((suite) => suite.tests).filter((test) => !test.browser_only);
+// These follow a draft of RFC 9111, in which an invalid or repeated Age made a response stale. The suite has changed them since its release.
+const SUPERSEDED = /^age-parse-(nonnumeric|negative|float|prefix-twoline|dup-.*|parameter|numeric-parameter)$/;
+const tests = suites.flatMap((suite) => suite.tests).filter((test) => !test.browser_only && !SUPERSEDED.test(test.id));
 // A test that passes while one that it depends on fails does not count.
 const PASS = determineTestResult([{ tests: [{ id: "any" }] }], "any", { any: true });
 

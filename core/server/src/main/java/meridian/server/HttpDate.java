@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import meridian.base.Clock;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,12 @@ public final class HttpDate {
 
     /** Netty's parser throws for a longer text. */
     private static final int LENGTH_MAX = 64;
+
+    /** The three formats of RFC 9110, 5.6.7. */
+    private static final Pattern WELL_FORMED = Pattern.compile(
+            "[a-z]{3}, \\d\\d [a-z]{3} \\d{4} TIME gmt|[a-z]{6,9}, \\d\\d-[a-z]{3}-\\d\\d TIME gmt|[a-z]{3} [a-z]{3} [ \\d]\\d TIME \\d{4}"
+                    .replace("TIME", "\\d\\d:\\d\\d:\\d\\d"),
+            Pattern.CASE_INSENSITIVE);
 
     private final Clock clock;
     private long second;
@@ -40,6 +47,11 @@ public final class HttpDate {
 
     public static String format(long unixMillis) {
         return FORMAT.format(Instant.ofEpochMilli(unixMillis));
+    }
+
+    /** Returns whether the text has one of the standard formats. {@link #parse} accepts many more, and ignores time zones. */
+    public static boolean isWellFormed(String text) {
+        return WELL_FORMED.matcher(text).matches();
     }
 
     /** In Unix milliseconds; empty if the text is absent or not a date. */

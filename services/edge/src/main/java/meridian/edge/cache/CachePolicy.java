@@ -109,7 +109,7 @@ public record CachePolicy(
                 : ttl.filter(_ -> SUCCESSFUL.contains(status))
                         .or(() -> explicit)
                         .orElseGet(() -> implicitLifetime(status, headers, date));
-        long created = now - initialAge(headers, lifetime, date, requested, now);
+        long created = now - initialAge(headers, date, requested, now);
         Freshness freshness = new Freshness(
                 created,
                 created + lifetime.toMillis(),
@@ -145,9 +145,15 @@ public record CachePolicy(
                     if (control.isTargeted() || !headers.contains(HttpHeaderNames.EXPIRES)) {
                         return Optional.empty();
                     }
-                    return Optional.of(Duration.ofMillis(
-                            Math.max(0, date(headers, HttpHeaderNames.EXPIRES).orElse(date) - date)));
+                    return Optional.of(
+                            Duration.ofMillis(Math.max(0, expires(headers).orElse(date) - date)));
                 });
+    }
+
+    /** Empty if it is repeated or malformed, which means that the response has expired (RFC 9111, 5.3). */
+    private static OptionalLong expires(HttpHeaders headers) {
+        String text = String.join(",", headers.getAll(HttpHeaderNames.EXPIRES));
+        return HttpDate.isWellFormed(text) ? HttpDate.parse(text) : OptionalLong.empty();
     }
 
     private Duration implicitLifetime(int status, HttpHeaders headers, long date) {
@@ -175,12 +181,12 @@ public record CachePolicy(
         return hasLifetime ? Audience.COOKIES : Audience.ANONYMOUS;
     }
 
-    /** In milliseconds (RFC 9111, 4.2.3). An invalid Age makes the response stale. */
-    private static long initialAge(HttpHeaders headers, Duration lifetime, long date, long requested, long now) {
-        Duration age = headers.contains(HttpHeaderNames.AGE)
-                ? CacheControl.seconds(String.join(",", headers.getAll(HttpHeaderNames.AGE)))
-                        .orElse(lifetime)
-                : Duration.ZERO;
+    /** In milliseconds (RFC 9111, 4.2.3). Only the first Age counts, and only if it is valid (5.1). */
+    private static long initialAge(HttpHeaders headers, long date, long requested, long now) {
+        Duration age = HeaderLists.of(headers, HttpHeaderNames.AGE).stream()
+                .findFirst()
+                .flatMap(CacheControl::seconds)
+                .orElse(Duration.ZERO);
         // Date has whole seconds, so a fraction is no evidence of age.
         long apparent = TimeUnit.SECONDS.toMillis(TimeUnit.MILLISECONDS.toSeconds(now - date));
         return Math.max(apparent, age.toMillis() + Math.max(0, now - requested));

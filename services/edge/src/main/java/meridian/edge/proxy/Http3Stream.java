@@ -1,5 +1,6 @@
 package meridian.edge.proxy;
 
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -19,6 +20,7 @@ import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.handler.codec.http3.Http3HeadersFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamFrame;
 import io.netty.handler.codec.http3.Http3RequestStreamInboundHandler;
+import io.netty.handler.codec.quic.DefaultQuicStreamFrame;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import meridian.edge.http.StreamMessages;
 import meridian.edge.request.Request;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A downstream HTTP/3 stream: one request and its response. */
 final class Http3Stream extends Http3RequestStreamInboundHandler implements ClientSide {
+    /** An empty frame of a reserved type, which clients ignore (RFC 9114, 7.2.8). */
+    private static final byte[] RESERVED_FRAME = {0x21, 0};
+
     private final QuicStreamChannel stream;
     private final Sender sender;
     /** For the request's headers, and for the client to read the end of the response. */
@@ -218,14 +223,24 @@ final class Http3Stream extends Http3RequestStreamInboundHandler implements Clie
         });
     }
 
+    /**
+     * The end of the stream must carry data: quiche forgets a stream once all its bytes are acknowledged, even if it has not sent the end yet.
+     * The first context writes below the HTTP/3 codec.
+     */
     private void finish() {
-        stream.shutdownOutput().addListener(_ -> {
-            if (!requestEnded) {
-                // The client need not send the rest of the request (RFC 9114, 4.1).
-                stream.shutdownInput(Http3ErrorCode.H3_NO_ERROR.code());
-            }
-            stream.close();
-        });
+        if (!stream.isActive()) {
+            return;
+        }
+        stream.pipeline()
+                .firstContext()
+                .writeAndFlush(new DefaultQuicStreamFrame(Unpooled.wrappedBuffer(RESERVED_FRAME), true))
+                .addListener(_ -> {
+                    if (!requestEnded) {
+                        // The client need not send the rest of the request (RFC 9114, 4.1).
+                        stream.shutdownInput(Http3ErrorCode.H3_NO_ERROR.code());
+                    }
+                    stream.close();
+                });
     }
 
     @Override

@@ -45,7 +45,11 @@ class FreshnessTest extends WithCachingGateway {
     @CsvSource(delimiter = '|', textBlock = """
             true              | 200 | Cache-Control: max-age=10, s-maxage=30                          | 30
             true              | 200 | Cache-Control: max-age=30 ~ Age: 20                             | 10
+            true              | 200 | Cache-Control: max-age=30 ~ Age: 20, 0 ~ Age: 99                | 10
+            true              | 200 | Cache-Control: max-age=30 ~ Age: -20                            | 30
             true              | 200 | Expires: Tue, 01 Jan 2030 00:01:00 GMT                          | 60
+            true              | 200 | Expires: Tuesday, 01-Jan-30 00:01:00 GMT                        | 60
+            true              | 200 | Expires: Tue Jan  1 00:01:00 2030                               | 60
             true              | 200 | Last-Modified: Mon, 31 Dec 2029 23:50:00 GMT                    | 60
             true              | 200 | Cache-Control: no-store ~ CDN-Cache-Control: max-age=30         | 30
             true              | 200 | Cache-Control: max-age=5 ~ CDN-Cache-Control: max-age=30;a=b    | 30

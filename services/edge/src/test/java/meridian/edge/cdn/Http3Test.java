@@ -30,13 +30,18 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import meridian.base.Bytes;
+import meridian.base.Hashes;
+import meridian.base.Machine;
 import meridian.edge.GatewayConfig;
+import meridian.server.CertifiedKey;
 import meridian.server.config.ConfigFile;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
@@ -183,6 +188,62 @@ class Http3Test extends WithCachingGateway {
     void only_its_own_listener_announces_it() throws Exception {
         assertThat(send(connect(), "HEAD", new byte[0]).get().header("alt-svc")).isEqualTo("h3=\":443\"; ma=86400");
         assertThat(client.get("/").has("alt-svc")).isFalse();
+    }
+
+    /** With more responses than the congestion window holds, the end of a stream is sent after its data has been acknowledged. */
+    @Test
+    @Tag("conformance")
+    void ngtcp2_finishes_all_concurrent_streams() throws Exception {
+        origin.script((_, out) -> out.send(200, content(5000, 1), FRESH));
+        Process download = Programs.command(
+                        "gtlsclient",
+                        "--no-quic-dump",
+                        "--no-http-dump",
+                        "--exit-on-all-streams-close",
+                        "--timeout=5s",
+                        "--nstreams=100",
+                        "127.0.0.1",
+                        String.valueOf(port),
+                        "https://localhost/small")
+                .start();
+
+        assertThat(download.inputReader(StandardCharsets.UTF_8)
+                        .lines()
+                        .filter(line -> line.matches("HTTP stream \\d+ closed with error code 256"))
+                        .count())
+                .isEqualTo(100);
+    }
+
+    @Test
+    @Tag("conformance")
+    void chromium_finishes_all_concurrent_fetches() throws Exception {
+        byte[] page = Bytes.utf8("""
+  <script>
+  let finished = 0;
+  for (let i = 0; i < 40; i++) fetch("/small?" + i).then(r => r.text()).then(() => document.title = ++finished);
+  </script>""").array();
+        origin.script((request, out) ->
+                out.send(200, request.line().contains("small") ? content(5000, 1) : page, "Content-Type: text/html"));
+        byte[] key = CertifiedKey.certificates(Bytes.wrap(Machine.disk().read(folder.resolve("web.crt"))))
+                .getFirst()
+                .getPublicKey()
+                .getEncoded();
+        Process browser = Programs.command(
+                        "chromium",
+                        "--headless",
+                        "--no-sandbox",
+                        "--user-data-dir=" + folder.resolve("chromium"),
+                        "--origin-to-force-quic-on=127.0.0.1:" + port,
+                        "--ignore-certificate-errors-spki-list="
+                                + Base64.getEncoder()
+                                        .encodeToString(Hashes.sha256().digest(key)),
+                        "--virtual-time-budget=5000",
+                        "--timeout=20000",
+                        "--dump-dom",
+                        "https://127.0.0.1:" + port)
+                .start();
+
+        assertThat(browser.getInputStream()).asString(StandardCharsets.UTF_8).contains("<title>40</title>");
     }
 
     @Test
