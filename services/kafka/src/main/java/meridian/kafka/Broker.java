@@ -27,6 +27,7 @@ import kafka.server.ReplicaManager;
 import kafka.server.Server;
 import kafka.server.SharedServer;
 import kafka.server.StandardFaultHandlerFactory;
+import meridian.access.Authorizer;
 import meridian.base.Machine;
 import meridian.component.FirstUse;
 import meridian.kafka.delay.DelayRelay;
@@ -34,12 +35,17 @@ import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.patch.KafkaPatches;
 import meridian.kafka.patch.RequestQueue;
 import meridian.kafka.patch.RetriedBatches;
+import meridian.kafka.security.BrokerContext;
+import meridian.kafka.security.RoleAuthorizer;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Selectable;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
 import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.network.Request;
 import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.raft.QuorumConfig;
 import org.apache.kafka.server.ProcessRole;
@@ -73,6 +79,7 @@ final class Broker implements AutoCloseable {
             "BrokerTopicMetrics.BytesOutPerSec");
 
     private final RetriedBatches retries = new RetriedBatches();
+    private final MissingTopics missingTopics = new MissingTopics(Machine.ticker(), this::hasTopic);
     private final BrokerServer broker;
     private final Optional<ControllerServer> controller;
 
@@ -81,6 +88,7 @@ final class Broker implements AutoCloseable {
      * @param messagesIn from clients; this and the next two count since the broker started
      * @param delayed whether it has a replica of a topic for delayed messages
      * @param internalReplicas the lowest replication factor of an internal topic
+     * @param missingTopics see {@link MissingTopics}
      */
     record Load(
             boolean runs,
@@ -94,8 +102,9 @@ final class Broker implements AutoCloseable {
             long bytesOut,
             boolean delayed,
             int internalReplicas,
-            long offline) {
-        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0);
+            long offline,
+            List<String> missingTopics) {
+        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0, List.of());
     }
 
     /** Creates the servers as Kafka's own main class does, which does not expose them. */
@@ -171,7 +180,20 @@ final class Broker implements AutoCloseable {
         SocketServer server = listener.equals(BrokerSettings.CONTROLLERS)
                 ? controller.orElseThrow().socketServer()
                 : broker.socketServer();
-        RequestQueue.install(server.dataPlaneRequestChannel(), links, request -> retries.prepare(request, broker));
+        RequestQueue.install(server.dataPlaneRequestChannel(), links, this::beforeHandling);
+    }
+
+    private void beforeHandling(Request request) {
+        if (request.body() instanceof ProduceRequest produce) {
+            retries.prepare(produce, broker);
+        } else if (request.body() instanceof MetadataRequest metadata
+                && metadata.allowAutoTopicCreation()
+                && !metadata.isAllTopics()) {
+            Authorizer user = BrokerContext.current()
+                    .authorizer(RoleAuthorizer.caller(
+                            request.context().principal(), request.context().clientAddress()));
+            metadata.data().topics().forEach(topic -> missingTopics.requested(topic.name(), user));
+        }
     }
 
     /** Formats an empty folder for this broker; leaves any other unchanged. */
@@ -209,6 +231,10 @@ final class Broker implements AutoCloseable {
         return started;
     }
 
+    private boolean hasTopic(String name) {
+        return broker.metadataCache().contains(name);
+    }
+
     ReplicaManager replicas() {
         return broker.replicaManager();
     }
@@ -243,7 +269,8 @@ final class Broker implements AutoCloseable {
                 all.get(7),
                 delayed,
                 internalReplicas(),
-                offlinePartitions());
+                offlinePartitions(),
+                missingTopics.recent());
     }
 
     /** Counts the partitions of the whole cluster that have no leader. */

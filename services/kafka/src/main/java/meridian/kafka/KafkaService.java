@@ -21,6 +21,7 @@ import meridian.cluster.SystemState;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.FirstUse;
+import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.Problem;
@@ -322,7 +323,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return true;
     }
 
-    record Details(String listen, boolean tls, long leaders, long partitions, long underReplicated, long bytes) {}
+    record Details(
+            String listen, boolean tls, long leaders, long partitions, long underReplicated, long bytes, String note) {}
 
     @Override
     public Optional<ComponentStatus> status() {
@@ -339,7 +341,20 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 now.leaders(),
                 now.partitions(),
                 now.underReplicated(),
-                now.bytes())));
+                now.bytes(),
+                note(now.missingTopics()))));
+    }
+
+    /** The status needs no login, so with access control it has no names. */
+    private String note(List<String> missingTopics) {
+        if (missingTopics.isEmpty()) {
+            return "";
+        }
+        String names = node.access().state().enabled()
+                ? "the log of " + place.id() + " names them"
+                : Formats.list(missingTopics);
+        return "Kafka clients wait for topics that do not exist: " + names
+                + ". Create them with: meridian kafka topic create NAME";
     }
 
     private ComponentStatus summarize(Supervisor.Status process, Broker.Load now) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.kafka.feed.Feeds;
@@ -87,6 +88,24 @@ class BrokerProcessTest {
         assertThatThrownBy(() -> keys.read(keysBelow("o"))).hasMessageContaining("No feed");
         assertThatThrownBy(() -> keys.delete(new FeedStore.Deletion(Spaces.DEFAULT, page.changes())))
                 .hasMessageContaining("not in the outbox");
+    }
+
+    @Test
+    void the_status_names_a_missing_topic_that_a_producer_waits_for() {
+        Supplier<String> note = () -> cluster.node(0)
+                .report()
+                .status()
+                .at("/components/kafka/details/note")
+                .asText();
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", address, "max.block.ms", 1),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>("connect-orders", new byte[0]));
+            await("the note", note, text -> text.contains("do not exist: connect-orders."));
+        }
+        commands.done("kafka topic create connect-orders");
+        await("", note);
     }
 
     private static FeedStore.Query keysBelow(String prefix) {

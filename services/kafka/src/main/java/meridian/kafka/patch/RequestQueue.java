@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import kafka.network.RequestChannel;
 import meridian.server.PatchedLibrary;
-import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.network.BaseRequest;
 import org.apache.kafka.network.Request;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +21,7 @@ public final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
 
     private final RequestChannel channel;
     private final Optional<? extends Interceptor> links;
-    private final Consumer<ProduceRequest> beforeProduce;
+    private final Consumer<Request> beforeHandling;
 
     /** Sees each request on its network thread, before it is queued. */
     public interface Interceptor {
@@ -31,18 +30,18 @@ public final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
     }
 
     private RequestQueue(
-            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<ProduceRequest> beforeProduce) {
+            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<Request> beforeHandling) {
         super(channel.queueSize());
         this.channel = channel;
         this.links = links;
-        this.beforeProduce = beforeProduce;
+        this.beforeHandling = beforeHandling;
     }
 
     /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */
     public static synchronized void install(
-            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<ProduceRequest> beforeProduce) {
+            RequestChannel channel, Optional<? extends Interceptor> links, Consumer<Request> beforeHandling) {
         if (!(PatchedLibrary.read(QUEUE, channel) instanceof RequestQueue)) {
-            PatchedLibrary.write(QUEUE, channel, new RequestQueue(channel, links, beforeProduce));
+            PatchedLibrary.write(QUEUE, channel, new RequestQueue(channel, links, beforeHandling));
         }
     }
 
@@ -66,12 +65,12 @@ public final class RequestQueue extends ArrayBlockingQueue<BaseRequest> {
     @Override
     public @Nullable BaseRequest poll(long timeout, TimeUnit unit) throws InterruptedException {
         BaseRequest next = super.poll(timeout, unit);
-        if (next instanceof Request request && request.body() instanceof ProduceRequest produce) {
+        if (next instanceof Request request) {
             try {
-                beforeProduce.accept(produce);
+                beforeHandling.accept(request);
             } catch (RuntimeException e) {
                 // An exception here would end the handler's thread.
-                LOG.warn("Failed to inspect a produce request", e);
+                LOG.warn("Failed to inspect a request", e);
             }
         }
         return next;

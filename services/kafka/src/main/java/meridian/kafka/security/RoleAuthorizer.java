@@ -41,7 +41,7 @@ import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
 /** Kafka authorizer based on the cluster's roles. It also refuses writes at the disk reserve. */
 public final class RoleAuthorizer implements Authorizer {
-    static final String TOPIC = "topic";
+    public static final String TOPIC = "topic";
     static final String GROUP = "group";
     static final String TRANSACTION = "transaction";
     /** The cluster resource, which only root may use unless it is granted. */
