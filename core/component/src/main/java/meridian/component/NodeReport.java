@@ -35,6 +35,13 @@ public interface NodeReport {
                 : Remote.reported(List.of(status), component.name()).stream().findFirst();
     }
 
+    /** Returns whether a node with this status serves the component's protocol with TLS. */
+    static boolean hasTls(Component<?> component, JsonNode status) {
+        return component.ports().isEmpty()
+                ? status.path("client").asText().startsWith("https:")
+                : status.path("tlsPorts").valueStream().map(JsonNode::asText).anyMatch(component.name()::equals);
+    }
+
     /** Returns whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();
 

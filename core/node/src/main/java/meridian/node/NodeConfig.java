@@ -132,6 +132,14 @@ public record NodeConfig(
                 .toList();
     }
 
+    /** Returns the names of the components whose client ports have TLS. */
+    List<String> tlsPorts() {
+        return components.stream()
+                .filter(each -> each.port().flatMap(PortConfig::tls).isPresent())
+                .map(each -> each.component().name())
+                .toList();
+    }
+
     /** Returns what a child process must not read, even if it may read a folder above. */
     List<Path> privatePaths(Optional<Path> file) {
         return Stream.of(

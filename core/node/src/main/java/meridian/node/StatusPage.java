@@ -124,6 +124,7 @@ record StatusPage(
                 .filter(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)
                 .forEach(alarm -> corrupt.add(alarm.node().toString()));
         config.openPorts().forEach(page.putArray("openPorts")::add);
+        config.tlsPorts().forEach(page.putArray("tlsPorts")::add);
         ArrayNode gaps = page.putArray("sandboxGaps");
         sandboxes.gaps().forEach(gaps::add);
         if (config.peer().port().tls().isEmpty() && config.peer().secretFile().isEmpty()) {

@@ -15,6 +15,7 @@ import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
+import meridian.component.NodeReport;
 import meridian.component.api.TokenApi;
 import meridian.node.application.ApplicationApi;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,9 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
                         .map(Address::connectable)
                         .toList();
                 if (!addresses.isEmpty()) {
-                    variables.putAll(protocol.variables(new ClientProtocol.Target(addresses, tls, login)));
+                    boolean hasTls = statuses.stream().allMatch(status -> NodeReport.hasTls(component, status));
+                    variables.putAll(
+                            protocol.variables(new ClientProtocol.Target(addresses, tls.filter(_ -> hasTls), login)));
                 }
             });
         }

@@ -40,14 +40,15 @@ final class ClientVariables {
     Map<String, String> of(String user) {
         NodeReport report = node.report();
         JsonNode status = report.status();
-        Optional<Remote.ClientTls> tls = tls(status);
+
         Optional<ClientProtocol.Login> login = login(user);
         Map<String, String> variables = new HashMap<>();
         for (Component<?> component : report.components()) {
             component
                     .protocol()
                     .flatMap(protocol -> NodeReport.addressOf(component, status)
-                            .map(address -> new ClientProtocol.Target(List.of(reachable(address)), tls, login))
+                            .map(address -> new ClientProtocol.Target(
+                                    List.of(reachable(address)), tls(component, status), login))
                             .map(protocol::variables))
                     .ifPresent(variables::putAll);
         }
@@ -68,14 +69,14 @@ final class ClientVariables {
         return address.isWildcard() ? new Address(node.locality().host(), address.port()) : address;
     }
 
-    private Optional<Remote.ClientTls> tls(JsonNode status) {
-        if (!status.path("client").asText().startsWith("https:")) {
+    private Optional<Remote.ClientTls> tls(Component<?> component, JsonNode status) {
+        if (!NodeReport.hasTls(component, status)) {
             return Optional.empty();
         }
         Path authorities = node.settings()
                 .peerTls()
                 .flatMap(TlsFiles::authorities)
-                .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node with client.tls"));
+                .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node whose client ports have TLS"));
         return Optional.of(new Remote.ClientTls(authorities, null, null));
     }
 
