@@ -20,8 +20,9 @@ code=0
   echo hello | kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t created-on-use
   AWS_ACCESS_KEY_ID=minioadmin AWS_SECRET_ACCESS_KEY=minioadmin aws --endpoint-url "$AWS_ENDPOINT_URL" s3 ls | grep photos
   test "$(./meridian cache get n)" = 1
-  dig @127.0.0.1 -p "${MERIDIAN_DNS_ADDRESS#*:}" +short redis.service.consul SRV | grep " $REDIS_PORT "
-  curl -sSf "$CONSUL_HTTP_ADDR/v1/catalog/services" | grep kafka
+  ./meridian service register web --address 127.0.0.1 --port 8088
+  dig @127.0.0.1 -p "${MERIDIAN_DNS_ADDRESS#*:}" +short web.service.consul SRV | grep " 8088 "
+  curl -sSf "$CONSUL_HTTP_ADDR/v1/catalog/services" | grep web
   curl -sSf "$MERIDIAN_ADMIN_URL/ready"
   exit 7' || code=$?
 test $code = 7

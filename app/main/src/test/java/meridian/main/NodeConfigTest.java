@@ -255,7 +255,7 @@ class NodeConfigTest {
                   tls: {certificate: r.pem, key: s.pem, authorities: t.pem}
                   dns-listen: 10.0.0.2:53
                   memory: 5MiB
-                  own-endpoints: false
+                  own-endpoints: true
                   connections-max: 61
                   blocking-queries-max: 62
                   buffers: 6MiB
@@ -600,7 +600,7 @@ class NodeConfigTest {
                 new PortConfig(Address.parse("10.0.0.2:8501"), tls("r.pem", "s.pem", "t.pem")),
                 Address.parse("10.0.0.2:53"),
                 5 << 20,
-                false,
+                true,
                 new HttpConfig(61, 62, 6 << 20),
                 new CheckConfig(true, Optional.of(FOLDER.resolve("u.pem")), 63, List.of(Path.of("/opt/checks"))),
                 new DnsConfig(

@@ -40,7 +40,7 @@ class ServiceDiscoveryTest {
     private final TestCluster cluster = TestCluster.inRegions("eu", "us", "us")
             .with(ClusterCommands.REQUIRED)
             .with(new RegistryComponent(), new GatewayComponent())
-            .settings("edge: {key: edge}")
+            .settings("{edge: {key: edge}, registry: {own-endpoints: true}}")
             .start();
 
     private final ClusterCommands commands = new ClusterCommands(cluster);

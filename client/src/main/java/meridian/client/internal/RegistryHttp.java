@@ -83,6 +83,11 @@ public final class RegistryHttp implements AutoCloseable {
                                 .timeout(timeout));
                 int status = response.statusCode();
                 error = response.body();
+                if (response.headers()
+                        .firstValue("X-Consul-Results-Filtered-By-ACLs")
+                        .isPresent()) {
+                    throw new AccessException("Permission denied: this requires a valid token.", null);
+                }
                 if (status == OK || status == NOT_FOUND) {
                     current.compareAndSet(first, isStale(response) ? node + 1 : node);
                     return response;

@@ -123,9 +123,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private boolean fits(long bodyBytes) {
         if (bodyBytes > limits.bodyBytesMax()) {
+            // Terraform and OpenTofu split their state only if the message contains "too large".
             reject(
                     HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE.code(),
-                    "The request body exceeds " + limits.bodyBytesMax() + " bytes.");
+                    "The request body is too large: it exceeds " + limits.bodyBytesMax() + " bytes.");
         }
         return !closing;
     }

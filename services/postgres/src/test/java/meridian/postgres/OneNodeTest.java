@@ -261,9 +261,7 @@ class OneNodeTest {
     /** An admin's function in PL/Perl can read it. */
     @Test
     void the_environment_of_the_server_has_no_password() {
-        assertThat(as("root", "SELECT encode(pg_read_binary_file('/proc/self/environ', 0, 10000), 'escape')"))
-                .contains("PGDATA")
-                .doesNotContainPattern("\\p{XDigit}{64}");
+        as("root", "COPY (SELECT WHERE false) TO PROGRAM '! env | grep -qE [0-9a-f]{64}'");
     }
 
     @Test

@@ -45,8 +45,8 @@ public record RegistryConfig(
                 fields.value(
                         "own-endpoints",
                         Kinds.YES_OR_NO,
-                        "true",
-                        "Registers this node's client ports as services, with the tag `meridian`."),
+                        "false",
+                        "Registers this node's client ports as services, with the tag `meridian`. A proxy that routes to all services, such as Traefik, then exposes them."),
                 HttpConfig.read(fields),
                 fields.group("checks", CheckConfig::read, "Health checks."),
                 fields.group("dns", DnsConfig::read, "The DNS server."));

@@ -43,10 +43,9 @@ class DifferentialTest {
     @Test
     @Tag("node")
     void the_registry_responds_as_consul_did() throws IOException {
-        try (TestCluster cluster = TestCluster.ofSize(1)
-                .with(new RegistryComponent())
-                .settings("registry: {own-endpoints: false}")
-                .start()) {
+        try (TestCluster cluster =
+                TestCluster.ofSize(1).with(new RegistryComponent()).start()) {
+
             assertThat(replay(new Consul(cluster, 0), "meridian"))
                     .hasContent(Files.readString(TRANSCRIPT).replaceAll(".*\n    but ", "    "));
         }

@@ -37,7 +37,7 @@ class HttpApiTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.ofSize(1)
             .with(new RegistryComponent())
-            .settings("registry: {blocking-queries-max: 5, memory: 8MiB}")
+            .settings("registry: {own-endpoints: true, blocking-queries-max: 5, memory: 8MiB}")
             .start();
 
     private final Consul consul = new Consul(cluster, 0);
@@ -55,6 +55,45 @@ class HttpApiTest {
                 .isEmpty();
         assertThat(new Dig(cluster, 0).answers("consul.service.consul", "SRV"))
                 .containsExactly("1 1 " + consul.port() + " n1.node.local.consul.");
+    }
+
+    @Test
+    void an_agent_lists_the_events_that_are_for_it_and_wakes_their_watchers() {
+        consul.register("'Name':'api','Tags':['blue']");
+        consul.put("event/fire/deploy", "first");
+        CompletableFuture<HttpResponse<String>> watch = block("event/list?name=deploy");
+        consul.put("event/fire/deploy?service=^api$&tag=blue", "second");
+        assertThat(Consul.json(watch.join()).findValuesAsText("Payload")).containsExactly("Zmlyc3Q=", "c2Vjb25k");
+
+        Stream.of("deploy?node=n2", "deploy?service=api&tag=green", "other")
+                .forEach(path -> consul.put("event/fire/" + path, ""));
+        assertThat(consul.get("event/list?name=deploy")).hasSize(2);
+    }
+
+    @Test
+    void an_instance_is_watched_by_its_hash() {
+        consul.register("'Name':'hashed','Port':1");
+        String hash = consul.get("agent/service/hashed").path("ContentHash").asText();
+        CompletableFuture<HttpResponse<String>> watch = consul.start("GET", "agent/service/hashed?hash=" + hash, "");
+        consul.register("'Name':'hashed','Port':2");
+
+        assertThat(Consul.json(watch.join()).path("Port").asInt()).isEqualTo(2);
+    }
+
+    @Test
+    void typed_clients_find_what_they_require() {
+        consul.put("catalog/register", "{'Node':'external','Address':'10.0.0.9'}");
+
+        assertThat(consul.get("catalog/node/external")
+                        .at("/Node/TaggedAddresses")
+                        .isNull())
+                .isTrue();
+        assertThat(consul.get("agent/self").at("/Stats/consul/leader").asText()).isEqualTo("true");
+        assertThat(consul.get("operator/raft/configuration")
+                        .at("/Servers/0/Node")
+                        .asText())
+                .isEqualTo("n1");
+        assertThat(consul.send("PUT", "kv/state", "x".repeat(1_400_000)).body()).contains("too large");
     }
 
     private CompletableFuture<HttpResponse<String>> block(String path) {

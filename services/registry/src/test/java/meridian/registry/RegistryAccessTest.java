@@ -41,6 +41,7 @@ class RegistryAccessTest {
                 "catalog/register",
                 "{'Node':'other','Address':'10.0.0.5','Service':{'Service':'secret','ID':'s2'},'Check':{'Name':'c2','ServiceID':'s2'}}");
         anonymous.put("kv/secret", "1");
+        anonymous.put("event/fire/secret", "");
         anonymous.put("kv/app/a", "1");
         anonymous.send("POST", "query", "{'Name':'q','Service':{'Service':'secret'}}");
         foreignSession =
@@ -57,8 +58,9 @@ class RegistryAccessTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "GET catalog/services",
                 "GET agent/self",
+                "GET event/list",
+                "GET operator/raft/configuration",
                 "GET kv/?keys&index=999999",
                 "PUT session/create",
                 "PUT txn []"
@@ -83,10 +85,27 @@ class RegistryAccessTest {
                 "agent/checks",
                 "kv/?recurse",
                 "session/list",
+                "event/list",
                 "query"
             })
     void lists_have_only_what_the_user_may_read(String path) {
         assertThat(anna.get(path).toString()).doesNotContain("secret");
+    }
+
+    /** Spring's health indicator and its watch of the catalog send no token. */
+    @ParameterizedTest
+    @CsvSource({
+        "catalog/services, {}",
+        "catalog/services?index=1, {}",
+        "catalog/nodes, []",
+        "catalog/node/n1, null",
+        "health/service/web, []"
+    })
+    void without_a_token_the_catalog_is_empty(String path, String json) {
+        assertThat(anonymous.get(path)).hasToString(json);
+        assertThat(List.of(guest, anonymous.with("invalid")))
+                .map(each -> each.status("GET " + path))
+                .containsOnly(403);
     }
 
     @Test
@@ -119,6 +138,7 @@ class RegistryAccessTest {
         403 | PUT catalog/register {'Node':'external','Address':'10.0.0.2'}
         403 | PUT catalog/deregister {'Node':'n1'}
         403 | GET kv/secret
+        403 | PUT event/fire/secret
         200 | DELETE kv/app/old/?recurse
         403 | DELETE kv/app?recurse
         403 | PUT txn [{'KV':{'Verb':'get','Key':'secret'}}]

@@ -47,6 +47,7 @@ class RegistryRegionsTest {
                 .settings("""
             cluster: {dead-after: 3s}
             registry:
+              own-endpoints: true
               checks: {scripts: true}
               dns:
                 geo:

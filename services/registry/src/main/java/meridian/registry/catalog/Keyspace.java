@@ -18,6 +18,8 @@ public enum Keyspace {
     /** Datacenter, session ID. */
     SESSION,
     QUERY,
+    /** Datacenter, number. */
+    EVENT,
     /** Instances by service name and datacenter. */
     BY_SERVICE,
     /** Instances and checks by datacenter and ID. */

@@ -12,7 +12,7 @@ import meridian.server.AdminResponse;
 
 /** What a caller may do in the registry. */
 public record Permissions(Caller caller, Authorizer authorizer) {
-    /** Services and prepared queries, by their names in lower case. */
+    /** Services, prepared queries and events, by their names in lower case. */
     public static final String SERVICE = "service";
 
     /** The addresses that checks connect to. */
@@ -82,6 +82,7 @@ public record Permissions(Caller caller, Authorizer authorizer) {
                     case KvEntry entry -> allows(KEY, Action.READ, entry.key());
                     case Session session -> owns(session);
                     case PreparedQuery query -> canReadService(query.service());
+                    case UserEvent event -> canReadService(event.name());
                     case KvEntry.Value _, KvEntry.LockDelay _ -> false;
                 };
     }

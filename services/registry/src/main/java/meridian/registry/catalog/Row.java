@@ -7,7 +7,15 @@ import meridian.base.Bytes;
 /** A row of the catalog. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface Row
-        permits CatalogNode, Instance, Check, KvEntry, KvEntry.Value, KvEntry.LockDelay, Session, PreparedQuery {
+        permits CatalogNode,
+                Instance,
+                Check,
+                KvEntry,
+                KvEntry.Value,
+                KvEntry.LockDelay,
+                Session,
+                PreparedQuery,
+                UserEvent {
     Bytes primaryKey();
 
     /** Returns its entries in the secondary indexes. The catalog appends the primary key to each. */

@@ -78,6 +78,7 @@ public final class Snapshot {
             case Session session ->
                 Stream.of(Keyspace.SESSION.key(session.node().datacenter()));
             case PreparedQuery _ -> Stream.of(Keyspace.QUERY.key());
+            case UserEvent event -> Stream.of(Keyspace.EVENT.key(event.datacenter()));
             case KvEntry.Value _, KvEntry.LockDelay _ -> Stream.empty();
         };
     }

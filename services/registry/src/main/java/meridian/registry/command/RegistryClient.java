@@ -16,7 +16,9 @@ import meridian.base.Bytes;
 import meridian.command.Failure;
 import meridian.command.Remote;
 import meridian.command.Text;
+import meridian.registry.catalog.Permissions;
 import meridian.registry.catalog.RegistryException;
+import meridian.registry.http.ConsulApi;
 import meridian.server.AdminResponse;
 import meridian.server.HttpCall;
 import meridian.server.Json;
@@ -116,6 +118,10 @@ final class RegistryClient {
                         ? call
                         : call.body("application/json", Bytes.utf8(body).array()))
                 .open(tls, http -> http.setConnectTimeout(CONNECT_MILLIS));
+        if (response.header(ConsulApi.FILTERED).isPresent()) {
+            return new Response(
+                    AdminResponse.FORBIDDEN, Permissions.denied("a valid token").getMessage(), 0, false);
+        }
         return new Response(
                 response.status(),
                 Bytes.wrap(response.bytes()).toUtf8(),

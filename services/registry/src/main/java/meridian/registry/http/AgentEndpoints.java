@@ -1,7 +1,9 @@
 package meridian.registry.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import meridian.base.Hashes;
 import meridian.registry.catalog.Catalog;
 import meridian.registry.catalog.Check;
 import meridian.registry.catalog.CheckDefinition;
@@ -29,12 +32,15 @@ import meridian.registry.write.CatalogCommand.DeleteCheck;
 import meridian.registry.write.CatalogCommand.PutCheck;
 import meridian.registry.write.Command;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /**
  * {@code /v1/agent}: services and checks. Clients may reach another node each time, so an ID that this node does not have
  * also finds the one instance of the region that has this ID and an address of its own.
  */
 record AgentEndpoints(Topology topology, CheckConfig config, CheckRunner runner) {
+    private static final String CONTENT_HASH = "X-Consul-ContentHash";
+
     void addTo(Routes routes) {
         routes.get(
                 "agent/services",
@@ -44,7 +50,10 @@ record AgentEndpoints(Topology topology, CheckConfig config, CheckRunner runner)
                                 .map(each -> ConsulJson.agentService(each.row()))
                                 .filter(call.filter()))));
         routes.get("agent/checks", this::checks);
-        routes.get("agent/service/", this::service);
+        routes.hashed(
+                "agent/service/",
+                new Routes.Hashed(
+                        "hash", CONTENT_HASH, call -> Keyspace.INSTANCE.key(call.datacenter()), this::service));
         routes.get("agent/health/service/id/", call -> health(call, true));
         routes.get("agent/health/service/name/", call -> health(call, false));
         routes.action("PUT", "agent/service/register", this::registerService);
@@ -96,12 +105,11 @@ record AgentEndpoints(Topology topology, CheckConfig config, CheckRunner runner)
     }
 
     private AdminResponse service(Call call) {
-        if (call.has("hash")) {
-            throw RegistryException.unsupported("blocking by hash");
-        }
-        return Responses.json(ConsulJson.agentService(findNow(call, Instance.class, call.name())
+        ObjectNode json = ConsulJson.agentService(findNow(call, Instance.class, call.name())
                 .filter(instance -> call.permissions().canReadService(instance.service()))
-                .orElseThrow(() -> unknown("service", call.name()))));
+                .orElseThrow(() -> unknown("service", call.name())));
+        String hash = HexFormat.of().formatHex(Hashes.sha256().digest(Json.encode(json)), 0, Long.BYTES);
+        return Responses.json(json.put("ContentHash", hash)).with(CONTENT_HASH, hash);
     }
 
     private AdminResponse health(Call call, boolean byId) {

@@ -113,13 +113,18 @@ record Call(
     }
 
     Predicate<JsonNode> filter() {
+        return Filter.parse(parameter("filter"), filterDeadline());
+    }
+
+    /** Returns a check that throws once filtering has taken too long. */
+    Runnable filterDeadline() {
         Ticker ticker = registry.node().environment().ticker();
         long start = ticker.nanos();
-        return Filter.parse(parameter("filter"), () -> {
+        return () -> {
             if (ticker.since(start).compareTo(FILTER_TIME_MAX) > 0) {
                 throw RegistryException.overloaded("The filter took more than " + FILTER_TIME_MAX.toSeconds() + " s.");
             }
-        });
+        };
     }
 
     /** The rows with this prefix that the caller may read. */

@@ -14,6 +14,7 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
+import meridian.raft.Role;
 import meridian.registry.catalog.CatalogNode;
 import meridian.registry.catalog.Keyspace;
 import meridian.registry.catalog.NodeRef;
@@ -25,20 +26,15 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 
 /** The endpoints about the cluster itself: members, status and coordinates. */
-record ClusterEndpoints(Registry registry) {
-    /** The version of Consul that responses are compared with. Clients parse it. */
-    private static final String VERSION = "1.7.3";
+record ClusterEndpoints(Registry registry, int httpPort) {
+    /** Clients parse it. Nomad uses no older version. */
+    private static final String VERSION = "1.8.0";
 
     private static final int SERF_ALIVE = 1;
     private static final int SERF_FAILED = 4;
 
     void addTo(Routes routes) {
-        routes.get(
-                "status/leader",
-                _ -> Responses.json(group().leader()
-                        .flatMap(this::peerAddress)
-                        .map(Address::toString)
-                        .orElse("")));
+        routes.get("status/leader", _ -> Responses.json(leaderAddress()));
         routes.get(
                 "status/peers",
                 _ -> Responses.array(group().members().stream()
@@ -51,6 +47,7 @@ record ClusterEndpoints(Registry registry) {
                                 call.catalog().datacenters().stream())
                         .distinct()));
         routes.get("agent/self", this::self);
+        routes.get("operator/raft/configuration", _ -> raftConfiguration());
         routes.get(
                 "agent/members",
                 call -> Responses.array(
@@ -118,15 +115,75 @@ record ClusterEndpoints(Registry registry) {
                 "Config",
                 config,
                 "DebugConfig",
-                Map.of(),
+                debugConfig(config),
                 "Coord",
                 coordinates().apply(self).path("Coord"),
                 "Member",
                 member(self),
                 "Stats",
-                Map.of(),
+                stats(),
                 "Meta",
                 row.map(CatalogNode::meta).orElse(Map.of())));
+    }
+
+    /** It has the settings by which Nomad and other clients detect features. The port -1 is disabled. */
+    private ObjectNode debugConfig(ObjectNode config) {
+        return config.deepCopy()
+                .put("ServerMode", true)
+                .put("HTTPPort", httpPort)
+                .put("ConnectEnabled", false)
+                .put("GRPCPort", -1);
+    }
+
+    private Map<String, Map<String, String>> stats() {
+        Replicator.Status raft = group();
+        return Map.of(
+                "build", Map.of("version", VERSION, "prerelease", "", "revision", "meridian-" + Version.MERIDIAN),
+                "consul",
+                        Map.of(
+                                "server",
+                                "true",
+                                "leader",
+                                Boolean.toString(raft.role() == Role.LEADER),
+                                "leader_addr",
+                                leaderAddress(),
+                                "known_datacenters",
+                                Long.toString(
+                                        sites().map(Site::region).distinct().count())),
+                "raft",
+                        Map.of(
+                                "state",
+                                raft.role() == Role.LEADER ? "Leader" : "Follower",
+                                "term",
+                                Long.toString(raft.term()),
+                                "commit_index",
+                                Long.toString(raft.committed()),
+                                "num_peers",
+                                Integer.toString(raft.members().size() - 1)));
+    }
+
+    private AdminResponse raftConfiguration() {
+        Replicator.Status raft = group();
+        return Responses.json(Map.of(
+                "Index",
+                raft.committed(),
+                "Servers",
+                raft.members().stream()
+                        .map(member -> Json.object()
+                                .put("ID", member.node().name())
+                                .put("Node", member.node().name())
+                                .put("Address", member.peer().toString())
+                                .put("Leader", raft.leader().equals(Optional.of(member.node())))
+                                .put("Voter", !member.learner())
+                                .put("ProtocolVersion", "3"))
+                        .toList()));
+    }
+
+    private String leaderAddress() {
+        return group().leader()
+                .flatMap(this::peerAddress)
+                .map(Address::toString)
+                .orElse("");
     }
 
     private ObjectNode member(Site site) {

@@ -1,5 +1,6 @@
 package meridian.registry.http;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.micrometer.core.instrument.Counter;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.access.AuditEntry;
@@ -28,6 +30,9 @@ import meridian.store.Reply;
 public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
     /** Consul's limit for a value and for a transaction. */
     public static final int BODY_BYTES_MAX = 512 << 10;
+
+    /** This header marks a response that is empty because the client has no token. */
+    public static final String FILTERED = "X-Consul-Results-Filtered-By-ACLs";
 
     private static final int PARAMETERS_MAX = 32;
 
@@ -68,8 +73,9 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
         this.reads = new Reads(registry, blocking, share);
         this.accessVersion = registry.node().access().version();
         new AgentEndpoints(registry.topology(), checks, runner).addTo(routes);
-        new ClusterEndpoints(registry).addTo(routes);
+        new ClusterEndpoints(registry, port.listen().port()).addTo(routes);
         QueryEndpoints.addTo(routes);
+        EventEndpoints.addTo(routes);
         TxnEndpoint.addTo(routes);
         CatalogEndpoints.addTo(routes);
         KvEndpoints.addTo(routes);
@@ -79,6 +85,9 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
     @Override
     public CompletableFuture<AdminResponse> handle(AdminRequest request, Runnable authenticated) {
         requests.increment();
+        if (request.path().equals("/")) {
+            return CompletableFuture.completedFuture(Responses.text(AdminResponse.OK, "Consul Agent"));
+        }
         CompletableFuture<AdminResponse> response = new CompletableFuture<>();
         try {
             Map<String, List<String>> parameters = parameters(request);
@@ -92,6 +101,12 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
                         if (call.path().equals(LEADER_PATH) && match.route() instanceof Routes.Action action) {
                             return action.response().apply(call);
                         }
+                        if (match.route() instanceof Routes.Query
+                                && isCatalog(call.path())
+                                && token(request, parameters).isEmpty()
+                                && !call.permissions().hasAny()) {
+                            return emptyCatalog(call);
+                        }
                         call.permissions().requireAny();
                         authenticated.run();
                         return bulkhead.admit(request, () -> serve(call, match.route(), response));
@@ -102,6 +117,26 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
             response.complete(Responses.error(e));
         }
         return response;
+    }
+
+    private static boolean isCatalog(String path) {
+        return path.startsWith("/v1/catalog/") || path.startsWith("/v1/health/");
+    }
+
+    /**
+     * Returns what Consul shows a client without a token; health probes depend on that. Such a client gets no blocking query, only a pause
+     * that keeps it from spinning.
+     */
+    private static CompletableFuture<AdminResponse> emptyCatalog(Call call) {
+        Object empty = call.path().equals("/v1/catalog/services")
+                ? Map.of()
+                : call.path().matches("/v1/catalog/node(-services)?/.*") ? NullNode.getInstance() : List.of();
+        AdminResponse response = Reads.withHeaders(
+                        Responses.json(empty), 1, false, call.registry().topology())
+                .with(FILTERED, "true");
+        return call.parameter("index").equals("1")
+                ? new CompletableFuture<AdminResponse>().completeOnTimeout(response, 1, TimeUnit.SECONDS)
+                : CompletableFuture.completedFuture(response);
     }
 
     private Bulkhead bulkheadFor(String method, Map<String, List<String>> parameters) {
@@ -131,14 +166,18 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
     }
 
     /** The console's cookie is not accepted: a browser sends it to every port of the host. */
-    private CompletableFuture<Caller> identify(AdminRequest request, Map<String, List<String>> parameters) {
-        Optional<String> token = Stream.of(
+    private static Optional<String> token(AdminRequest request, Map<String, List<String>> parameters) {
+        return Stream.of(
                         request.header("x-consul-token").stream(),
                         request.header("authorization").map(AdminRequest::token).stream(),
                         parameters.getOrDefault("token", List.of()).stream())
                 .flatMap(each -> each)
                 .filter(each -> !each.isEmpty())
                 .findFirst();
+    }
+
+    private CompletableFuture<Caller> identify(AdminRequest request, Map<String, List<String>> parameters) {
+        Optional<String> token = token(request, parameters);
         if (!registry.node().access().state().enabled()) {
             return CompletableFuture.completedFuture(
                     token.filter(registry.node().access()::isOwnerSecret)
@@ -164,6 +203,7 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
         CompletableFuture<?> ready = registry.ready().get();
         return switch (route) {
             case Routes.Query query -> ready.thenCompose(_ -> reads.serve(call, query, ended));
+            case Routes.Hashed read -> ready.thenCompose(_ -> reads.serve(call, read, ended));
             case Routes.Action action ->
                 ready.thenComposeAsync(_ -> action.response().apply(call), call.executor());
         };

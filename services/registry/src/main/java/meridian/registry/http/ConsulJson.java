@@ -27,7 +27,11 @@ final class ConsulJson {
                 .put("Node", node.ref().name())
                 .put("Address", node.address())
                 .put("Datacenter", node.ref().datacenter());
-        node.taggedAddresses().forEach(json.putObject("TaggedAddresses")::put);
+        // Some clients require the address "wan" unless this is null.
+        json.putNull("TaggedAddresses");
+        node.taggedAddresses()
+                .forEach((tag, address) ->
+                        json.withObjectProperty("TaggedAddresses").put(tag, address));
         node.meta().forEach(json.putObject("Meta")::put);
         return withIndexes(json, stored);
     }

@@ -69,10 +69,28 @@ final class Reads {
         if (index == 0) {
             return read(call, query, topic);
         }
+        return awaitChange(call, topic, index, ended).thenCompose(_ -> read(call, query, topic));
+    }
+
+    /** Waits for one change of the topic if the client has the current hash. The hash may then still be the same, which Consul allows too. */
+    CompletableFuture<AdminResponse> serve(Call call, Routes.Hashed read, CompletableFuture<?> ended) {
+        Bytes topic = read.topic().apply(call);
+        long index = registry.replica().snapshot().indexOf(topic);
+        Supplier<CompletableFuture<AdminResponse>> current =
+                () -> Tasks.supply(() -> read.response().apply(call), call.executor());
+        return current.get().thenCompose(response -> {
+            if (!call.parameter(read.parameter()).equals(response.headers().get(read.header()))) {
+                return CompletableFuture.completedFuture(response);
+            }
+            return awaitChange(call, topic, index, ended).thenCompose(_ -> current.get());
+        });
+    }
+
+    private CompletableFuture<Boolean> awaitChange(Call call, Bytes topic, long index, CompletableFuture<?> ended) {
         CompletableFuture<Boolean> changed = blocking.await(
                 topic, index, timeout(call), () -> call.permissions().hasAny());
         ended.whenComplete((_, _) -> changed.cancel(false));
-        return changed.thenCompose(_ -> read(call, query, topic));
+        return changed;
     }
 
     private Duration timeout(Call call) {

@@ -29,6 +29,15 @@ final class Routes {
     record Query(boolean linearizable, Function<Call, Bytes> topic, BiFunction<Call, Catalog, AdminResponse> response)
             implements Route {}
 
+    /**
+     * A read that a client watches by a hash of its content, instead of an index.
+     *
+     * @param parameter of the request, with the hash that the client has
+     * @param header of the response, with the current hash
+     */
+    record Hashed(String parameter, String header, Function<Call, Bytes> topic, Function<Call, AdminResponse> response)
+            implements Route {}
+
     record Action(Function<Call, CompletableFuture<AdminResponse>> response) implements Route {}
 
     record Match(Route route, String name) {}
@@ -48,6 +57,10 @@ final class Routes {
 
     void action(String method, String path, Function<Call, CompletableFuture<AdminResponse>> response) {
         add(method, path, new Action(response));
+    }
+
+    void hashed(String path, Hashed route) {
+        add("GET", path, route);
     }
 
     private void add(String method, String path, Route route) {

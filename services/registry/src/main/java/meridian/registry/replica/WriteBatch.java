@@ -56,7 +56,8 @@ final class WriteBatch {
         }
         long cost = RowStore.cost(RowStore.steps(edit.changed(), edit.catalog()));
         if (cost > WRITE_BYTES_MAX) {
-            return WriteResult.failed(RegistryException.tooLarge("The write exceeds " + WRITE_BYTES_MAX + " bytes."));
+            return WriteResult.failed(
+                    RegistryException.tooLarge("The write is too large: it exceeds " + WRITE_BYTES_MAX + " bytes."));
         }
         Optional<String> refusal = edit.catalog().weight() > memoryMax
                 ? Optional.of("The registry is full: raise registry.memory")

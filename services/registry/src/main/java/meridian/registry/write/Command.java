@@ -9,7 +9,7 @@ import meridian.registry.catalog.Stored;
 /** One step of a write. It checks the caller's permissions against the rows that it finds. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME)
 public sealed interface Command
-        permits CatalogCommand, KvCommand, SessionCommand, QueryCommand, Command.IfIndex, Command.Get {
+        permits CatalogCommand, KvCommand, SessionCommand, QueryCommand, FireEvent, Command.IfIndex, Command.Get {
     /** @throws RegistryException to fail the whole write */
     void apply(Edit edit);
 
