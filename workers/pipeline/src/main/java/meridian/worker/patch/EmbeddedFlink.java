@@ -146,7 +146,7 @@ public final class EmbeddedFlink extends MiniCluster {
     protected DispatcherResourceManagerComponentFactory createDispatcherResourceManagerComponentFactory() {
         RestEndpointFactory<DispatcherGateway> withoutHandlers =
                 (settings, dispatchers, resourceManagers, blobs, executor, metrics, election, onFatalError) -> {
-                    closePort((BlobServer) blobs);
+                    closeBlobPort((BlobServer) blobs);
                     RestHandlerConfiguration rest = RestHandlerConfiguration.fromConfiguration(settings);
                     return new DispatcherRestEndpoint(
                             dispatchers,
@@ -167,8 +167,7 @@ public final class EmbeddedFlink extends MiniCluster {
 
                         @Override
                         public void startInternal() throws Exception {
-                            Channel port = PatchedLibrary.read(REST_CHANNEL, this);
-                            port.close().sync();
+                            closeRestPort(this);
                             super.startInternal();
                         }
                     };
@@ -179,8 +178,13 @@ public final class EmbeddedFlink extends MiniCluster {
                 withoutHandlers);
     }
 
+    private static void closeRestPort(RestServerEndpoint rest) throws InterruptedException {
+        Channel port = PatchedLibrary.read(REST_CHANNEL, rest);
+        port.close().sync();
+    }
+
     /** The server's thread would delete the storage if it did not find a request to shut down. */
-    private static void closePort(BlobServer blobs) throws IOException, InterruptedException {
+    private static void closeBlobPort(BlobServer blobs) throws IOException, InterruptedException {
         AtomicBoolean isShuttingDown = PatchedLibrary.read(BLOB_SHUTDOWN, blobs);
         ServerSocket socket = PatchedLibrary.read(BLOB_SOCKET, blobs);
         isShuttingDown.set(true);
