@@ -253,7 +253,7 @@ class ConsolePagesTest {
         command("service", "register", "web", "--port=1", "--tcp", "--region=us");
         open("registry?service=web");
         browser.awaitText("TCP connect 127.0.0.1:1: connection refused");
-        browser.awaitText("28 of 29 instances are healthy");
+        browser.awaitText("1 of 2 instances are healthy");
         keep("registry");
         command("service", "deregister", "web", "--all");
     }
