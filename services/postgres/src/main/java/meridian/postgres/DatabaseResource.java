@@ -195,6 +195,8 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
             return;
         }
         catalog.create(plan(change), host.config().databasesMax());
+        // The response is read from this node's replica, which may not have the new row yet.
+        host.node().state().catchUp();
         if (!change.wanted().parameters().isEmpty()) {
             Poll.until(START_TIMEOUT, () -> provisioning.health(name).commits());
             try {
