@@ -50,7 +50,7 @@ public final class HandshakeSigner {
     private final Sandbox sandbox;
     private final Disk disk;
 
-    /** By public key. It keeps replaced keys, since the child notices a renewal later than the node. */
+    /** The private keys are found by their public keys. Replaced ones stay, since the child notices a renewal later than the node. */
     private final Map<Bytes, PrivateKey> keys = new ConcurrentHashMap<>();
 
     /** @param pssDigest empty unless the algorithm is RSASSA-PSS */

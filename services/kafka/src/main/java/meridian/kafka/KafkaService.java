@@ -199,7 +199,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return BrokerProcess.command(sandbox, config.memory());
     }
 
-    /** What the next broker starts with. Files are at the paths by which it can read them. */
+    /** Holds the inputs for the next start of the broker. Its paths are those of the copies in the sandbox. */
     private record Prepared(
             BrokerMap brokers,
             HandshakeSigner signer,

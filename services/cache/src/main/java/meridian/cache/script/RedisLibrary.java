@@ -71,7 +71,7 @@ final class RedisLibrary {
         return redis;
     }
 
-    /** As in Redis, the first of several words is the error's code. */
+    /** Returns a script's error reply. As in Redis, its first word is the code, and a single word gets the code ERR. */
     private static LuaTable errorReply(String text) {
         String message = text.startsWith("-") ? text.substring(1) : text;
         return Conversion.table(
