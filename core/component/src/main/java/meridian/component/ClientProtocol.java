@@ -1,6 +1,7 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +23,20 @@ public interface ClientProtocol {
     /** Returns the environment variables that its clients usually read. */
     Map<String, String> variables(Target target);
 
+    /** Returns the properties with which Spring Boot connects to it. */
+    default Map<String, String> springProperties(Target target) {
+        return Map.of();
+    }
+
+    /** Returns the {@link #variables}, and the {@link #springProperties} in the form that Spring Boot reads from the environment. */
+    default Map<String, String> environment(Target target) {
+        Map<String, String> all = new LinkedHashMap<>(variables(target));
+        springProperties(target)
+                .forEach((name, value) ->
+                        all.put(name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT), value));
+        return all;
+    }
+
     /** Returns whether {@code meridian dev} leaves it idle until its first use. */
     default boolean isLazyInDev() {
         return false;
@@ -41,6 +56,12 @@ public interface ClientProtocol {
 
     /** Creates what the options name, unless it exists. Called when the component is ready on this address. */
     default void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {}
+
+    /**
+     * Deletes what clients have stored on a development node, between tests. What a running application creates only at its start is
+     * kept, such as tables and topics. It blocks.
+     */
+    default void reset(NodeContext node) throws InterruptedException {}
 
     /** @param addresses at least one */
     record Target(List<Address> addresses, Optional<Remote.ClientTls> tls, Optional<Login> login) {}

@@ -4,6 +4,7 @@ import io.netty.channel.ChannelHandler;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.server.EventLoops;
@@ -16,9 +17,12 @@ public final class Listeners {
     private final String component;
     private final EventLoops loops;
     private final Disk disk;
+    private final BooleanSupplier requiresLogin;
     private final List<Listener> all = new CopyOnWriteArrayList<>();
 
-    public Listeners(String component, EventLoops loops, Disk disk) {
+    /** @param requiresLogin whether access control is on */
+    public Listeners(String component, EventLoops loops, Disk disk, BooleanSupplier requiresLogin) {
+        this.requiresLogin = requiresLogin;
         this.component = component;
         this.loops = loops;
         this.disk = disk;
@@ -31,7 +35,8 @@ public final class Listeners {
 
     /** Binds a port on other event loops, for UDP too if there is a handler for datagrams. */
     public Listener bind(Sockets sockets, PortConfig port, int connectionsMax, Optional<ChannelHandler> datagrams) {
-        return track(Listener.bindOrRetry(sockets, component, port, connectionsMax, disk, datagrams));
+        return track(Listener.bindOrRetry(sockets, component, port, connectionsMax, disk, datagrams)
+                .withLogins(requiresLogin));
     }
 
     /** Binds an {@link PortSpec#auxiliary auxiliary} port for TCP and UDP. */

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Address;
+import java.util.stream.Stream;
 import meridian.command.ApiCall;
 import meridian.command.Remote;
 
@@ -15,6 +15,12 @@ public interface NodeReport {
     /** The endpoint with the reports of all members. It needs no leader. */
     ApiCall<ApiCall.None, JsonNode> OF_CLUSTER = ApiCall.of(
             "GET cluster/status", "Returns each member's status, and the cluster's problems.", JsonNode.class);
+
+    ApiCall<ApiCall.None, Port[]> PORTS =
+            ApiCall.of("GET cluster/ports", "Lists where this node serves each protocol.", Port[].class);
+
+    /** @param listen the host may be a wildcard, or a loopback address */
+    record Port(String component, String listen, boolean tls) {}
 
     /** Returns the data behind {@code meridian status}. */
     ObjectNode status();
@@ -27,19 +33,24 @@ public interface NodeReport {
 
     FaultTolerance.Survey survey();
 
-    /** Returns where a node with this status serves the component's protocol. One without a port of its own uses the client port. */
-    static Optional<Address> addressOf(Component<?> component, JsonNode status) {
-        return component.ports().isEmpty()
-                ? Optional.ofNullable(URI.create(status.path("client").asText()).getAuthority())
-                        .map(authority -> Address.parse(authority, 0))
-                : Remote.reported(List.of(status), component.name()).stream().findFirst();
+    /** Returns where a node with this status serves the protocols. A component without a port of its own uses the client port. */
+    static List<Port> ports(List<Component<?>> components, JsonNode status) {
+        URI client = URI.create(status.path("client").asText());
+        List<String> secured =
+                status.path("tlsPorts").valueStream().map(JsonNode::asText).toList();
+        return components.stream()
+                .filter(component -> component.protocol().isPresent())
+                .flatMap(component -> component.ports().isEmpty()
+                        ? Stream.ofNullable(client.getAuthority())
+                                .map(address -> new Port(component.name(), address, "https".equals(client.getScheme())))
+                        : Remote.reported(List.of(status), component.name()).stream()
+                                .map(address -> new Port(
+                                        component.name(), address.toString(), secured.contains(component.name()))))
+                .toList();
     }
 
-    /** Returns whether a node with this status serves the component's protocol with TLS. */
-    static boolean hasTls(Component<?> component, JsonNode status) {
-        return component.ports().isEmpty()
-                ? status.path("client").asText().startsWith("https:")
-                : status.path("tlsPorts").valueStream().map(JsonNode::asText).anyMatch(component.name()::equals);
+    default List<Port> ports() {
+        return ports(components(), status());
     }
 
     /** Returns whether remote clients get the same access on the client port as local ones, without a login. */

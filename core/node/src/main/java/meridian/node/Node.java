@@ -173,7 +173,11 @@ public final class Node implements AutoCloseable {
         newContext = name -> new ComponentContext(
                 name,
                 new Jobs(name, scheduler, () -> context().store().group()),
-                new Listeners(name, loops, ports.disk()),
+                new Listeners(
+                        name,
+                        loops,
+                        ports.disk(),
+                        () -> context().access().state().enabled()),
                 locality,
                 settings,
                 config.node().data(),

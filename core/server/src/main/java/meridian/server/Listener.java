@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -50,6 +51,7 @@ public final class Listener implements AutoCloseable {
     private final Address address;
     private final CountDownLatch closed = new CountDownLatch(1);
     private Optional<ChannelHandler> datagrams = Optional.empty();
+    private volatile BooleanSupplier requiresLogin = () -> false;
     private volatile @Nullable Channel server;
     private volatile @Nullable Consumer<Client> handler;
     private volatile Optional<String> bindError = Optional.empty();
@@ -195,6 +197,12 @@ public final class Listener implements AutoCloseable {
         }
     }
 
+    /** Admits clients without a certificate while the condition holds. Its protocol must then make them log in. */
+    public Listener withLogins(BooleanSupplier condition) {
+        requiresLogin = condition;
+        return this;
+    }
+
     /** Returns why the port is not bound yet. */
     public Optional<String> bindError() {
         return bindError;
@@ -235,7 +243,7 @@ public final class Listener implements AutoCloseable {
         if (tls.isEmpty()) {
             next.accept(client);
         } else {
-            SslHandler ssl = tls.get().current().newHandler(client.channel.alloc());
+            SslHandler ssl = TlsFiles.accept(tls.get().current(), client.channel.alloc(), requiresLogin);
             client.channel
                     .pipeline()
                     .addLast(

@@ -1,8 +1,10 @@
 package meridian.server;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import meridian.base.Disk;
@@ -88,5 +91,17 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
     /** Returns the reader of a group whose optional key {@code authorities} has the given description. */
     public static Fields.Part<TlsFiles> withAuthorities(String meaning) {
         return fields -> read(fields, fields.optional("authorities", Kinds.FILE, meaning));
+    }
+
+    /**
+     * Returns the TLS handler for a new connection. A port with {@link #authorities} requires a client certificate only while
+     * access control is off, because nothing else keeps out the other users of the machine then.
+     */
+    public static SslHandler accept(SslContext context, ByteBufAllocator allocator, BooleanSupplier requiresLogin) {
+        SslHandler handler = context.newHandler(allocator);
+        if (handler.engine().getNeedClientAuth() && requiresLogin.getAsBoolean()) {
+            handler.engine().setWantClientAuth(true);
+        }
+        return handler;
     }
 }

@@ -139,6 +139,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         }
         LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
         node.services().offer(CacheClient.class, client);
+        node.services().offer(LocalClient.class, client);
         node.access().onChange(server.cluster()::pollSoon);
 
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));

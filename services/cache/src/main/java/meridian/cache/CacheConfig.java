@@ -153,7 +153,7 @@ public record CacheConfig(
                 fields.optional(
                         "authorities",
                         Kinds.FILE,
-                        "PEM file with the CAs for client certificates, which are then required."));
+                        "PEM file with the CAs for client certificates. Clients then need one while access control is off."));
     }
 
     Address listen() {

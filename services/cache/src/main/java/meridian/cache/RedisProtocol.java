@@ -6,9 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
+import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.component.ClientProtocol;
+import meridian.component.NodeContext;
+import meridian.server.Refusal;
 
 /** How Redis clients find the cache. */
 final class RedisProtocol implements ClientProtocol {
@@ -43,5 +48,29 @@ final class RedisProtocol implements ClientProtocol {
         section.put("advertised-host", advertisedHost)
                 .put("eviction", "noeviction")
                 .put("memory", "25%");
+    }
+
+    @Override
+    public Map<String, String> springProperties(Target target) {
+        Map<String, String> properties = new TreeMap<>();
+        properties.put(
+                "spring.data.redis.url",
+                Objects.requireNonNull(variables(target).get("REDIS_URL")));
+        target.tls().ifPresent(tls -> {
+            properties.put("spring.data.redis.ssl.bundle", "meridian");
+            properties.put(
+                    "spring.ssl.bundle.pem.meridian.truststore.certificate",
+                    "file:" + tls.authorities().toAbsolutePath());
+        });
+        return properties;
+    }
+
+    @Override
+    public void reset(NodeContext node) {
+        Object reply = node.services()
+                .use(LocalClient.class)
+                .execute(Caller.ANONYMOUS, List.of(List.of("FLUSHALL")))
+                .getFirst();
+        Refusal.unless(reply.equals("+OK"), "Failed to empty the cache: " + reply);
     }
 }

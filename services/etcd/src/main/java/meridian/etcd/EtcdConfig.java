@@ -25,7 +25,7 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
         Optional<TlsFiles> tls = fields.optionalGroup(
                 "tls",
                 TlsFiles.withAuthorities(
-                        "PEM file with the CAs that sign client certificates. Without it clients need no certificate. Remote clients are then served only while access control is on, and `metrics.listen` serves only clients that can read the node's key."),
+                        "PEM file with the CAs that sign client certificates. Clients need one while access control is off. Without this file remote clients are served only while access control is on, and `metrics.listen` serves only clients that can read the node's key."),
                 "TLS for this port, and for `metrics.listen` beyond loopback.");
         return new EtcdConfig(
                 new PortConfig(listen, tls),
@@ -41,8 +41,7 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
 
     /** Whether other machines can connect without a certificate, and so have to log in. */
     boolean allowsUnauthenticated() {
-        return !port.listen().isLoopback()
-                && port.tls().filter(files -> files.authorities().isEmpty()).isPresent();
+        return !port.listen().isLoopback() && port.tls().isPresent();
     }
 
     /** With the default limits. */

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.ClientProtocol;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
+import meridian.spaces.OpenSpaces;
 import meridian.store.Comparison;
 import meridian.store.Operation;
 import meridian.store.Reply;
@@ -65,6 +67,16 @@ final class EtcdProtocol implements ClientProtocol {
             if (!(reply instanceof Reply.Done<?>)) {
                 throw new Refusal("Failed to create key " + parts[0] + ": " + reply);
             }
+        }
+    }
+
+    @Override
+    public void reset(NodeContext node) {
+        OpenSpaces spaces = node.services().use(OpenSpaces.class);
+        for (String name : spaces.names(node.access().authorizer(Caller.ANONYMOUS))) {
+            spaces.find(name)
+                    .ifPresent(store -> node.state()
+                            .await(store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false)))));
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import meridian.access.AuditTrail;
 import meridian.base.Address;
@@ -67,6 +68,7 @@ public final class EtcdServer implements AutoCloseable {
     private final RequestObserver observer;
     private final Sockets sockets;
     private final Optional<ReloadedFiles<SslContext>> tls;
+    private final BooleanSupplier requiresLogin;
     private final BlockingThreads blocking;
     private final String cluster;
     private final AuditTrail audit;
@@ -98,6 +100,8 @@ public final class EtcdServer implements AutoCloseable {
             Optional<NodeContext> node) {
         // First, before starting anything that would have to be stopped again: this fails on bad input.
         this.tls = config.port().tls().map(files -> ClientTls.open(files, Machine.disk()));
+        this.requiresLogin =
+                () -> node.filter(each -> each.access().state().enabled()).isPresent();
         this.config = config;
         this.observer = observer;
         this.sockets = sockets;
@@ -222,7 +226,7 @@ public final class EtcdServer implements AutoCloseable {
                 messageBytesMax(),
                 api,
                 first.interceptor);
-        return builder(new SharedPort(sockets, tls, gateway, config.limits()), port)
+        return builder(new SharedPort(sockets, tls, requiresLogin, gateway, config.limits()), port)
                 .addStreamTracerFactory(CallTracer.factory(calls))
                 .addServices(services)
                 .addService(space.health.getHealthService())

@@ -27,6 +27,7 @@ import meridian.etcd.http.HttpConnection;
 import meridian.etcd.http.JsonGateway;
 import meridian.server.ConnectionLimit;
 import meridian.server.Tasks;
+import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +72,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         }
         port.tls()
                 .ifPresent(files -> context.pipeline()
-                        .addBefore(context.name(), null, files.current().newHandler(context.alloc())));
+                        .addBefore(
+                                context.name(),
+                                null,
+                                TlsFiles.accept(files.current(), context.alloc(), port.requiresLogin())));
         deadline = Optional.of(context.executor()
                 .schedule(() -> context.close(), gateway.limits().idleMax().toNanos(), TimeUnit.NANOSECONDS));
     }

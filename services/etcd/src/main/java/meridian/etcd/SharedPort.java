@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.AsciiString;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import meridian.base.Limit;
 import meridian.etcd.http.JsonGateway;
 import meridian.server.ConnectionLimit;
@@ -17,11 +18,25 @@ import meridian.server.Sockets;
  * speaks.
  */
 record SharedPort(
-        Sockets sockets, Optional<ReloadedFiles<SslContext>> tls, JsonGateway gateway, ConnectionLimit connections)
+        Sockets sockets,
+        Optional<ReloadedFiles<SslContext>> tls,
+        BooleanSupplier requiresLogin,
+        JsonGateway gateway,
+        ConnectionLimit connections)
         implements InternalProtocolNegotiator.ProtocolNegotiator {
 
-    SharedPort(Sockets sockets, Optional<ReloadedFiles<SslContext>> tls, JsonGateway gateway, EtcdLimits limits) {
-        this(sockets, tls, gateway, new ConnectionLimit(new Limit("client.connections-max", limits.connections())));
+    SharedPort(
+            Sockets sockets,
+            Optional<ReloadedFiles<SslContext>> tls,
+            BooleanSupplier requiresLogin,
+            JsonGateway gateway,
+            EtcdLimits limits) {
+        this(
+                sockets,
+                tls,
+                requiresLogin,
+                gateway,
+                new ConnectionLimit(new Limit("client.connections-max", limits.connections())));
     }
 
     @Override

@@ -162,10 +162,18 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext n
                 : next.with(Bucket.QUOTA, quota == 0 ? "" : Long.toString(quota << MIB_SHIFT));
     }
 
-    /** It deletes the versions one by one, and ends at one that Object Lock protects. */
     @Override
     public void delete(Request request, String name) {
         Refusal.unless(kind().nameProblem(name).isEmpty(), "This bucket belongs to the nodes.");
+        empty(name);
+        request(() -> {
+            objects.buckets().delete(name);
+            return true;
+        });
+    }
+
+    /** Deletes the uploads and the versions one by one, and ends at one that Object Lock protects. */
+    void empty(String name) {
         ObjectName bucket = new ObjectName(name, "");
         request(() -> {
             objects.listings()
@@ -176,7 +184,6 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext n
                     .forEachOrdered(item -> item.value()
                             .ifPresent(found -> objects.delete(
                                     bucket.with(item.key()), found.version().id(), ObjectStore.Precondition.NONE)));
-            objects.buckets().delete(name);
             return true;
         });
     }

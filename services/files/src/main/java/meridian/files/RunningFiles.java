@@ -128,7 +128,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
             notifier.start(node.jobs(), metadata::group);
         });
         spaces.listen(metadata);
-        server.ifPresent(_ -> node.api().serve(new BucketResource(objects, metadata, node)));
+        BucketResource buckets = new BucketResource(objects, metadata, node);
+        server.ifPresent(_ -> node.api().serve(buckets));
+        node.services().offer(BucketResource.class, buckets);
         node.services().offer(ObjectSource.class, new LocalObjects(objects, metadata));
         server.ifPresent(
                 _ -> node.services().offer(Buckets.class, new LocalBuckets(objects, metadata, access, config.port())));

@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.AccessKey;
 import meridian.base.Address;
@@ -78,5 +80,30 @@ final class S3Protocol implements ClientProtocol {
     @Override
     public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
         options.apply(BUCKET).forEach(node.services().use(Buckets.class)::create);
+    }
+
+    @Override
+    public Map<String, String> springProperties(Target target) {
+        Map<String, String> variables = variables(target);
+        Map<String, String> properties = new TreeMap<>();
+        Map.of(
+                        "s3.endpoint",
+                        "AWS_ENDPOINT_URL",
+                        "credentials.access-key",
+                        "AWS_ACCESS_KEY_ID",
+                        "credentials.secret-key",
+                        "AWS_SECRET_ACCESS_KEY",
+                        "region.static",
+                        "AWS_REGION")
+                .forEach((property, variable) -> properties.put(
+                        "spring.cloud.aws." + property, Objects.requireNonNull(variables.get(variable))));
+        properties.put("spring.cloud.aws.s3.path-style-access-enabled", "true");
+        return properties;
+    }
+
+    @Override
+    public void reset(NodeContext node) {
+        BucketResource buckets = node.services().use(BucketResource.class);
+        buckets.names().stream().filter(name -> !name.equals(Buckets.SYSTEM)).forEach(buckets::empty);
     }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -73,7 +74,36 @@ final class KafkaProtocol implements ClientProtocol {
     @Override
     public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
         if (!options.apply(TOPIC).isEmpty()) {
-            node.services().use(TopicCreator.class).create(options.apply(TOPIC));
+            node.services().use(DevTopics.class).create(options.apply(TOPIC));
         }
+    }
+
+    @Override
+    public Map<String, String> springProperties(Target target) {
+        Map<String, String> variables = variables(target);
+        Map<String, String> properties = new TreeMap<>();
+        properties.put(
+                "spring.kafka.bootstrap-servers", Objects.requireNonNull(variables.get("KAFKA_BOOTSTRAP_SERVERS")));
+        properties.put(
+                "spring.kafka.security.protocol", Objects.requireNonNull(variables.get("KAFKA_SECURITY_PROTOCOL")));
+        target.login().ifPresent(login -> {
+            properties.put("spring.kafka.properties.sasl.mechanism", "PLAIN");
+            properties.put(
+                    "spring.kafka.properties.sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required username=\""
+                            + login.user().replaceAll("[\"\\\\]", "\\\\$0") + "\" password=\"" + login.token() + "\";");
+        });
+        target.tls().ifPresent(tls -> {
+            properties.put("spring.kafka.ssl.trust-store-type", "PEM");
+            properties.put(
+                    "spring.kafka.ssl.trust-store-location",
+                    "file:" + tls.authorities().toAbsolutePath());
+        });
+        return properties;
+    }
+
+    @Override
+    public void reset(NodeContext node) throws InterruptedException {
+        node.services().use(DevTopics.class).empty();
     }
 }

@@ -132,10 +132,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
         }
-        node.services()
-                .offer(
-                        TopicCreator.class,
-                        new TopicCreator(() -> service.running().orElseThrow().client()));
+        node.services().offer(DevTopics.class, new DevTopics(service.topics::administration));
         node.services().offer(Topics.class, service.topics);
         TopicResource topics = new TopicResource(
                 service.topics::administration,

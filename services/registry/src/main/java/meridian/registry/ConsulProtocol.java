@@ -1,9 +1,15 @@
 package meridian.registry;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import meridian.access.Caller;
 import meridian.component.ClientProtocol;
+import meridian.component.NodeContext;
+import meridian.registry.lookup.Registry;
+import meridian.registry.write.KvCommand;
 
 /** How Consul's clients find the registry. */
 final class ConsulProtocol implements ClientProtocol {
@@ -29,5 +35,29 @@ final class ConsulProtocol implements ClientProtocol {
                             "CONSUL_CLIENT_KEY", file.toAbsolutePath().toString()));
         });
         return variables;
+    }
+
+    @Override
+    public Map<String, String> springProperties(ClientProtocol.Target target) {
+        Map<String, String> properties = new TreeMap<>();
+        properties.put("spring.cloud.consul.host", target.addresses().getFirst().host());
+        properties.put(
+                "spring.cloud.consul.port",
+                Integer.toString(target.addresses().getFirst().port()));
+        target.tls().ifPresent(_ -> properties.put("spring.cloud.consul.scheme", "https"));
+        target.login().ifPresent(login -> {
+            properties.put("spring.cloud.consul.config.acl-token", login.token());
+            properties.put("spring.cloud.consul.discovery.acl-token", login.token());
+        });
+        return properties;
+    }
+
+    /** The services stay registered, since an application registers only at its start. */
+    @Override
+    public void reset(NodeContext node) {
+        Registry registry = node.services().use(Registry.class);
+        KvCommand deleteAll = new KvCommand(
+                KvCommand.Verb.DELETE_TREE, registry.topology().self().datacenter(), "", "", 0, 0, "");
+        registry.writer().write(Caller.NODE, List.of(deleteAll)).join().orThrow();
     }
 }

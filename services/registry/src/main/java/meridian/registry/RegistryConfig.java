@@ -34,7 +34,7 @@ public record RegistryConfig(
                         fields.optionalGroup(
                                 "tls",
                                 TlsFiles.withAuthorities(
-                                        "The CAs of client certificates. With them, each client must present one."),
+                                        "The CAs of client certificates. Clients then need one while access control is off."),
                                 "TLS for HTTP clients.")),
                 DnsConfig.PORT.read(fields, "Where DNS is served, over UDP and TCP; see `registry.dns.clients`."),
                 fields.value(

@@ -98,6 +98,7 @@ final class RunningRegistry implements RunningComponent {
                 topology,
                 new Lookups(replica, topology, node.environment().randomness(), node.jobs()),
                 this::ready);
+        node.services().offer(Registry.class, registry);
         node.services().offer(ServiceDirectory.class, new LocalDirectory(registry));
         this.api = new ConsulApi(
                 registry, config.port(), config.http(), config.checks(), checks.runner(), requests("http"));

@@ -59,8 +59,10 @@ record SelfRegistration(NodeContext node, Replica replica, Writer writer, boolea
         for (Component<?> component : report.components()) {
             component.protocol().map(ClientProtocol::name).ifPresent(protocol -> {
                 Ref ref = new Ref(self, "meridian-" + protocol);
-                Optional<Address> address =
-                        NodeReport.addressOf(component, status).filter(_ -> ownEndpoints);
+                Optional<Address> address = NodeReport.ports(List.of(component), status).stream()
+                        .filter(_ -> ownEndpoints)
+                        .map(port -> Address.parse(port.listen(), 0))
+                        .findFirst();
                 Optional<ComponentStatus> state =
                         Optional.ofNullable(ComponentStatus.allOf(status).get(component.name()));
                 if (address.isPresent()) {

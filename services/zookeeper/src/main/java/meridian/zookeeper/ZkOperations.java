@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.access.Caller;
 import meridian.base.NodeId;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
@@ -15,6 +16,7 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     void register() {
+        node.services().offer(ZkOperations.class, this);
         Rpc<Boolean, ZkApi.Session[]> sessions = node.cluster()
                 .rpc(
                         Rpc.Spec.bulk("zookeeper-sessions", Boolean.class, ZkApi.Session[].class),
@@ -41,6 +43,22 @@ record ZkOperations(NodeContext node, RunningZooKeeper running, Ensembles ensemb
             ensembles.recover(survivor);
             return true;
         });
+    }
+
+    /** Deletes all znodes, without starting ZooKeeper. */
+    void deleteAll() throws InterruptedException {
+        boolean found = running.process().isPresent();
+        while (found) {
+            ServerProcess server = running.awaitServing();
+            found = false;
+            for (String name : server.execute(Caller.ANONYMOUS, new ZkApi.Operation(ZkApi.Verb.GET, "/", null, 0))
+                    .children()) {
+                if (!name.equals("zookeeper")) {
+                    server.execute(Caller.ANONYMOUS, new ZkApi.Operation(ZkApi.Verb.DELETE_TREE, "/" + name, null, 0));
+                    found = true;
+                }
+            }
+        }
     }
 
     private static void requireAny(Request request) {

@@ -108,6 +108,11 @@ public final class ZooKeeperComponent implements Component<ZooKeeperConfig> {
             return address.toString();
         }
 
+        @Override
+        public void reset(NodeContext node) throws InterruptedException {
+            node.services().use(ZkOperations.class).deleteAll();
+        }
+
         /** Few programs need it, and it is a process of its own. */
         @Override
         public boolean isLazyInDev() {

@@ -23,7 +23,7 @@ public record ZooKeeperConfig(
                         fields.optionalGroup(
                                 "tls",
                                 TlsFiles.withAuthorities(
-                                        "PEM file with the CAs for client certificates, which are then required."),
+                                        "PEM file with the CAs for client certificates. Clients then need one while access control is off."),
                                 "TLS for clients.")),
                 fields.value(
                         "memory",

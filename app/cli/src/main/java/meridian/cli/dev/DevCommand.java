@@ -105,7 +105,7 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "When ready, print the variables on standard output: shell, dotenv or json.")
+            description = "When ready, print the variables on standard output: shell, dotenv, json or spring.")
     private @Nullable EnvFormat output;
 
     @Parameters(paramLabel = "COMMAND", description = "A command to run, after --.")
@@ -373,7 +373,8 @@ public final class DevCommand extends BaseCommand implements Callable<Integer> {
                 command.isEmpty() && output == null ? screen : new Screen(screen.err(), screen.err(), screen.command());
         messages.table(plan.table());
         if (output != null) {
-            screen.print(output.format(plan.variables()));
+            screen.print(output.format(
+                    output == EnvFormat.spring ? plan.collect(ClientProtocol::springProperties) : plan.variables()));
         }
         messages.print("Meridian is ready.");
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import meridian.base.Address;
 import meridian.cli.local.Installation;
@@ -93,10 +94,17 @@ record DevPlan(
         return file;
     }
 
-    Map<String, String> variables() {
-        Map<String, String> variables = new LinkedHashMap<>();
-        served.forEach(each -> variables.putAll(each.protocol.variables(
+    /** Returns the settings of all protocols for their clients. */
+    Map<String, String> collect(BiFunction<ClientProtocol, ClientProtocol.Target, Map<String, String>> settings) {
+        Map<String, String> all = new LinkedHashMap<>();
+        served.forEach(each -> all.putAll(settings.apply(
+                each.protocol,
                 new ClientProtocol.Target(List.of(advertised(each.listen)), Optional.empty(), Optional.empty()))));
+        return all;
+    }
+
+    Map<String, String> variables() {
+        Map<String, String> variables = collect(ClientProtocol::environment);
         served.forEach(each -> each.auxiliary.forEach((port, listen) -> variables.put(
                 "MERIDIAN_" + port.nameOr("").toUpperCase(Locale.ROOT) + "_ADDRESS",
                 advertised(listen).toString())));

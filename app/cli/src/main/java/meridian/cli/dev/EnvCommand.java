@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.cli.local.Installation;
 import meridian.command.ClusterCommand;
@@ -37,7 +38,7 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
-            description = "shell, dotenv or json (default: shell).")
+            description = "shell, dotenv, json, or spring for Spring Boot's properties (default: shell).")
     private EnvFormat output = EnvFormat.shell;
 
     @Option(
@@ -57,41 +58,59 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
 
     @Override
     public void run() {
-        List<JsonNode> statuses = remote.localStatuses();
+
         List<Address> endpoints = remote.reachableEndpoints();
         Optional<ClientProtocol.Login> login = application == null ? login() : loginOf(application);
         // The operator's certificate would give the application the operator's permissions.
         Optional<Remote.ClientTls> tls = remote.tls()
                 .map(own -> application == null ? own : new Remote.ClientTls(own.authorities(), null, null));
         Map<String, String> variables = new LinkedHashMap<>();
+        List<NodeReport.Port> ports = ports(endpoints);
         for (Component<?> component : components) {
-            component.protocol().ifPresent(protocol -> {
-                List<Address> addresses = addresses(component, endpoints, statuses).stream()
-                        .map(Address::connectable)
-                        .toList();
-                if (!addresses.isEmpty()) {
-                    boolean hasTls = statuses.stream().allMatch(status -> NodeReport.hasTls(component, status));
-                    variables.putAll(
-                            protocol.variables(new ClientProtocol.Target(addresses, tls.filter(_ -> hasTls), login)));
-                }
-            });
+            List<NodeReport.Port> own = ports.stream()
+                    .filter(port -> port.component().equals(component.name()))
+                    .toList();
+            if (!own.isEmpty()) {
+                List<Address> addresses = component.ports().isEmpty()
+                        ? endpoints
+                        : own.stream().map(port -> Address.parse(port.listen())).toList();
+                ClientProtocol.Target target = new ClientProtocol.Target(
+                        addresses.stream().map(Address::connectable).distinct().toList(),
+                        tls.filter(_ -> own.getFirst().tls()),
+                        login);
+                component
+                        .protocol()
+                        .ifPresent(protocol -> variables.putAll(
+                                output == EnvFormat.spring
+                                        ? protocol.springProperties(target)
+                                        : protocol.environment(target)));
+            }
         }
-        login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
+        login.filter(_ -> output != EnvFormat.spring)
+                .ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         screen.print(output.format(variables));
     }
 
-    /** What the local nodes report, which leaves out disabled components; on other machines the usual ports. */
-    private static List<Address> addresses(Component<?> component, List<Address> endpoints, List<JsonNode> statuses) {
-        if (component.ports().isEmpty()) {
-            return endpoints;
+    /** Returns the ports of the nodes on this machine, or those that a remote node has open for other machines. */
+    private List<NodeReport.Port> ports(List<Address> endpoints) {
+        List<JsonNode> statuses = remote.localStatuses();
+        if (!statuses.isEmpty()) {
+            return statuses.stream()
+                    .flatMap(status -> NodeReport.ports(components, status).stream())
+                    .toList();
         }
-        int usual = component.ports().getFirst().usual();
-        return statuses.isEmpty()
-                ? endpoints.stream()
-                        .map(each -> new Address(each.host(), usual))
-                        .distinct()
-                        .toList()
-                : Remote.reported(statuses, component.name());
+        return Stream.of(remote.with(NodeReport.PORTS::send))
+                .flatMap(port -> reachable(Address.parse(port.listen()), endpoints)
+                        .map(address -> new NodeReport.Port(port.component(), address.toString(), port.tls())))
+                .toList();
+    }
+
+    private static Stream<Address> reachable(Address listen, List<Address> endpoints) {
+        if (listen.isWildcard()) {
+            return endpoints.stream().map(each -> new Address(each.host(), listen.port()));
+        }
+        return Stream.of(listen)
+                .filter(_ -> !listen.isLoopback() || endpoints.getFirst().isLoopback());
     }
 
     private Optional<ClientProtocol.Login> login() {

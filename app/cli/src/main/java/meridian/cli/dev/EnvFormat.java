@@ -10,7 +10,9 @@ enum EnvFormat {
     shell,
     dotenv,
     /** One line. */
-    json;
+    json,
+    /** A file {@code application.properties}. */
+    spring;
 
     String format(Map<String, String> variables) {
         if (this == json) {
@@ -24,7 +26,10 @@ enum EnvFormat {
     }
 
     /** Only where necessary, because Docker's {@code --env-file} keeps quotes. */
-    private static String quote(String value) {
+    private String quote(String value) {
+        if (this == spring) {
+            return value.replace("\\", "\\\\");
+        }
         return value.matches("[\\w.,:/@%+=-]*") ? value : "'" + value.replace("'", "'\\''") + "'";
     }
 }

@@ -1,6 +1,8 @@
 package meridian.cli.dev;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -8,13 +10,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
+import meridian.component.AdminAuth;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import meridian.server.config.Fields;
+import meridian.spaces.OpenSpaces;
 
 /**
  * The last component of a development node. It waits for the others and creates the initial data, and keeps
@@ -55,6 +62,7 @@ final class Seeding implements Component<Boolean> {
 
     @Override
     public RunningComponent start(Boolean config, NodeContext node) {
+        node.services().offer(OpenSpaces.class, new OpenSpaces(node));
         Thread thread = Thread.ofVirtual().name(name()).start(() -> {
             try {
                 seed(node);
@@ -69,6 +77,11 @@ final class Seeding implements Component<Boolean> {
                 return done.state() == Future.State.SUCCESS
                         ? Optional.empty()
                         : Optional.of(new ComponentStatus(ComponentStatus.State.STARTING, "creating the initial data"));
+            }
+
+            @Override
+            public Map<String, AdminHandler> pagesByPath() {
+                return Map.of("POST /reset", new AdminAuth(node).forUsers(_ -> reset(node)));
             }
 
             @Override
@@ -89,6 +102,26 @@ final class Seeding implements Component<Boolean> {
                     return each;
                 }))
                 .forEach(_ -> {});
+    }
+
+    /** Deletes what clients have stored, and creates the initial data again. */
+    private AdminResponse reset(NodeContext node) {
+        Refusal.unless(!node.access().state().enabled(), "A reset needs access control to be off.");
+        List<String> errors = plan.served().stream()
+                .map(each -> Tasks.supply(() -> {
+                            each.protocol().reset(node);
+                            each.protocol().seed(node, each.listen().connectable(), plan.options());
+                            return true;
+                        })
+                        .handle((_, error) ->
+                                error == null ? "" : each.protocol().name() + ": " + Tasks.messageOf(error)))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .filter(error -> !error.isEmpty())
+                .toList();
+        Refusal.unless(errors.isEmpty(), "Failed to reset " + String.join("; ", errors));
+        return AdminResponse.json(AdminResponse.OK, Map.of());
     }
 
     /** Why it is not served yet. */

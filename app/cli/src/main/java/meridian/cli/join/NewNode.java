@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Set;
 import meridian.base.Address;
 import meridian.command.Failure;
+import meridian.component.Component;
+import meridian.component.PortSpec;
 import meridian.node.NodeConfig;
 import meridian.server.PortConfig;
 
@@ -32,6 +34,7 @@ record NewNode(NodeConfig template, String id, String host, String region, Strin
         refuseAliases();
         ObjectNode file = (ObjectNode) YAML.readTree(template.text());
         file.withObjectProperty("node").put("id", id).put("region", region).put("zone", zone);
+        serveAllProtocols(file);
         replaceCertificates(file, authorities);
         for (JsonNode section : file) {
             if (section instanceof ObjectNode settings) {
@@ -48,6 +51,24 @@ record NewNode(NodeConfig template, String id, String host, String region, Strin
                         member.getClientURLs(0))));
         cluster.set("self", member(id, peer(), url(template.client(), host)));
         return YAML.writeValueAsString(file);
+    }
+
+    /** Opens the ports that the template does not mention in the way of its client port, if that has TLS for other machines. */
+    private void serveAllProtocols(ObjectNode file) {
+        Address client = template.client().listen();
+        if (client.isLoopback() || !(file.at("/client/tls") instanceof ObjectNode tls)) {
+            return;
+        }
+        for (Component<?> component : template.componentTypes()) {
+            JsonNode given = file.path(component.name());
+            if (!component.ports().isEmpty() && !given.has("listen") && !given.has("tls")) {
+                PortSpec port = component.ports().getFirst();
+                ObjectNode own = tls.deepCopy();
+                file.withObjectProperty(component.name())
+                        .put("listen", new Address(client.host(), port.usual()).toString())
+                        .set("tls", port.clientCertificates() ? own : own.without("authorities"));
+            }
+        }
     }
 
     /** Jackson would replace an alias with its name. */

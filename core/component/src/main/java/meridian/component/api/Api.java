@@ -21,6 +21,7 @@ import meridian.command.ApiError;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.NodeReport;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
@@ -74,6 +75,7 @@ public final class Api {
         this.node = node;
         this.locks = locks;
         this.quotas = new CallQuotas(bytesMax);
+        forAllUsers().local(NodeReport.PORTS, (_, _) -> node.report().ports().toArray(NodeReport.Port[]::new));
         forAllUsers().local(CURRENT_USER, (request, _) -> request.owner());
         forAllUsers()
                 .local(

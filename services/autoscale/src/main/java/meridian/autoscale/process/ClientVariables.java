@@ -1,6 +1,5 @@
 package meridian.autoscale.process;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +12,7 @@ import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.base.Address;
+import meridian.base.Bytes;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.component.ClientProtocol;
@@ -37,20 +37,26 @@ final class ClientVariables {
         this.title = "instances on " + node.cluster().self().node().name();
     }
 
-    Map<String, String> of(String user) {
+    /** @param folder of the instance, for the files that the variables name */
+    Map<String, String> of(String user, Path folder) {
         NodeReport report = node.report();
-        JsonNode status = report.status();
-
+        List<NodeReport.Port> ports = report.ports();
         Optional<ClientProtocol.Login> login = login(user);
         Map<String, String> variables = new HashMap<>();
+        Optional<TrustFiles> trust = Optional.of(folder)
+                .filter(_ -> ports.stream().anyMatch(NodeReport.Port::tls))
+                .map(this::writeTrustFiles);
+        trust.ifPresent(files -> variables.putAll(files.variables()));
         for (Component<?> component : report.components()) {
-            component
-                    .protocol()
-                    .flatMap(protocol -> NodeReport.addressOf(component, status)
-                            .map(address -> new ClientProtocol.Target(
-                                    List.of(reachable(address)), tls(component, status), login))
-                            .map(protocol::variables))
-                    .ifPresent(variables::putAll);
+            ports.stream()
+                    .filter(port -> port.component().equals(component.name()))
+                    .map(port -> new ClientProtocol.Target(
+                            List.of(reachable(Address.parse(port.listen()))),
+                            trust.filter(_ -> port.tls())
+                                    .map(files -> new Remote.ClientTls(files.authorities(), null, null)),
+                            login))
+                    .forEach(target ->
+                            variables.putAll(component.protocol().orElseThrow().environment(target)));
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         return variables;
@@ -69,15 +75,15 @@ final class ClientVariables {
         return address.isWildcard() ? new Address(node.locality().host(), address.port()) : address;
     }
 
-    private Optional<Remote.ClientTls> tls(Component<?> component, JsonNode status) {
-        if (!NodeReport.hasTls(component, status)) {
-            return Optional.empty();
-        }
+    private TrustFiles writeTrustFiles(Path folder) {
         Path authorities = node.settings()
                 .peerTls()
                 .flatMap(TlsFiles::authorities)
                 .orElseThrow(() -> new Refusal("process.account needs peer.tls on a node whose client ports have TLS"));
-        return Optional.of(new Remote.ClientTls(authorities, null, null));
+        return TrustFiles.write(
+                folder,
+                Bytes.wrap(node.environment().disk().read(authorities)),
+                node.environment().disk());
     }
 
     private synchronized Optional<ClientProtocol.Login> login(String user) {

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +26,6 @@ import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.Tasks;
-import meridian.server.TlsFiles;
 import meridian.server.probe.ProbeConnection;
 import meridian.server.probe.ProbeRequest;
 import meridian.server.sandbox.Sandbox;
@@ -80,10 +80,7 @@ final class ManagedProcess implements Supervisor.Program {
     public List<String> command(Sandbox sandbox) {
         port = agent.assignPort(id);
         Launcher.confine(sandbox, spec, port);
-        account()
-                .flatMap(_ -> agent.node.settings().peerTls())
-                .flatMap(TlsFiles::authorities)
-                .ifPresent(sandbox::read);
+
         temporary = sandbox.homeOf(agent.config.user()).toString();
         return spec.command();
     }
@@ -92,13 +89,15 @@ final class ManagedProcess implements Supervisor.Program {
     public ProcessBuilder builder(List<String> command) {
         enter(Phase.STARTING);
         Site site = agent.node.cluster().self();
-        clientVariables = account().map(agent.clientVariables::of);
+        clientVariables = account().map(user -> agent.clientVariables.of(user, Path.of(temporary)));
         Map<String, String> variables = new HashMap<>(clientVariables.orElse(Map.of()));
         variables.put("PORT", Integer.toString(port));
+        // This is Spring Boot's name for it.
+        variables.put("SERVER_PORT", Integer.toString(port));
         variables.put("HOST", agent.address(port).host());
         variables.put("TMPDIR", temporary);
         // A JVM ignores TMPDIR, and would fail to write to /tmp.
-        variables.put("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary);
+        variables.merge("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary, (trust, own) -> trust + " " + own);
         variables.put("INSTANCE", id);
         variables.put("NODE", site.node().name());
         variables.put("REGION", site.region());

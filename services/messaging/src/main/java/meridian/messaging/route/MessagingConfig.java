@@ -50,7 +50,7 @@ public record MessagingConfig(
                         fields.optionalGroup(
                                 "tls",
                                 TlsFiles.withAuthorities(
-                                        "PEM file with the CAs for client certificates, which are then required."),
+                                        "PEM file with the CAs for client certificates. Clients then need one while access control is off."),
                                 "TLS for both ports.")),
                 fields.value(
                         "advertised-host",

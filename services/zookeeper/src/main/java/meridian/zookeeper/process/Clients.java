@@ -81,7 +81,8 @@ final class Clients extends NIOServerCnxnFactory {
         if (port.isEmpty()) {
             PortConfig config = new PortConfig(Address.parse(launch.listen()), TlsPaths.files(launch.clientTls()));
             port = Optional.of(
-                    Listener.bindOrRetry(sockets, "zookeeper", config, launch.connectionsMax(), Machine.disk()));
+                    Listener.bindOrRetry(sockets, "zookeeper", config, launch.connectionsMax(), Machine.disk())
+                            .withLogins(() -> access.state().enabled()));
             port.orElseThrow()
                     .accept(client -> accept(
                             client,
