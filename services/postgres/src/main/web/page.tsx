@@ -1,4 +1,4 @@
-import type { Database as Item, PostgresMember as Member, PostgresBackup as Backup, PostgresStatus as Status, PostgresTableRows as TableRows } from "@console/api";
+import type { Database as Item, PostgresMember as Member, PostgresBackup as Backup, PostgresStatus as Status, PostgresLock as Lock, PostgresSession as Session, PostgresStatement as Statement, PostgresTableRows as TableRows } from "@console/api";
 import { list, pathOf } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Empty, ErrorNotice, Facts, Mark, Notice, Section } from "@console/pieces/pieces";
@@ -42,11 +42,43 @@ const TABLES: Column<TableRows>[] = [
   { title: "Table", class: "name", cell: (row) => row.name },
   { title: "Estimated rows", class: "n", cell: (row) => count(row.rows) },
 ];
+const milliseconds = (millis: number) => (millis < 1000 ? `${millis.toFixed(1)} ms` : `${count(Math.round(millis / 1000))} s`);
+const SESSIONS: Column<Session>[] = [
+  { title: "Process", class: "name", cell: (row) => `${row.pid} on ${row.node}` },
+  { title: "User", cell: (row) => row.user },
+  { title: "Database", cell: (row) => row.database },
+  { title: "Client", cell: (row) => [row.client, row.application].filter(Boolean).join(", ") },
+  { title: "State", cell: (row) => row.state },
+  { title: "For", class: "n", cell: (row) => milliseconds(row.millis) },
+  { title: "Query", cell: (row) => <code>{row.query}</code> },
+];
+const LOCKS: Column<Lock>[] = [
+  { title: "Process", class: "name", cell: (row) => `${row.pid} on ${row.node}` },
+  { title: "Object", cell: (row) => row.object },
+  { title: "Mode", cell: (row) => row.mode },
+  { title: "State", cell: (row) => (row.waitsFor ? `waits for ${row.waitsFor}` : "granted") },
+];
+const STATEMENTS: Column<Statement>[] = [
+  { title: "Statement", cell: (row) => <code>{row.query}</code> },
+  { title: "Node", cell: (row) => row.node },
+  { title: "Calls", class: "n", cell: (row) => count(row.calls) },
+  { title: "Mean", class: "n", cell: (row) => milliseconds(row.meanMillis) },
+  { title: "Total", class: "n", cell: (row) => milliseconds(row.totalMillis) },
+];
+
+function Listed<T>({ title, about, columns, rows = [] }: { title: string; about: string; columns: Column<T>[]; rows?: T[] }) {
+  if (rows.length === 0) return null;
+  return (
+    <Section title={title} about={about}>
+      <Table name={title} columns={columns} rows={rows} id={(row) => `${rows.indexOf(row)}`} />
+    </Section>
+  );
+}
 
 function Database({ name }: { name: string }) {
   const requested = useRequest<Item>(pathOf("databases", name), {}, REFRESH);
   if (!requested.value?.status) return <ErrorNotice requested={requested} />;
-  const { status, backups, contents } = requested.value.status;
+  const { status, backups, contents, activity } = requested.value.status;
   const problem = status.reason || status.backupError;
   return (
     <>
@@ -58,6 +90,7 @@ function Database({ name }: { name: string }) {
             ["Size", contents ? bytes(contents.bytes) : ""],
             ["Restorable from", finished(backups[0])],
             ...Object.entries(requested.value.spec?.parameters ?? {}),
+            ["Other databases", contents?.otherDatabases?.join(", ") ?? ""],
             ["Pending restart", contents?.pendingRestart.join(", ") ?? ""],
           ]}
         />
@@ -65,11 +98,10 @@ function Database({ name }: { name: string }) {
       <Section title="Replicas">
         <Table name="Replicas" columns={MEMBERS} rows={status.members} id={(row) => row.node} />
       </Section>
-      {contents && contents.tables.length > 0 && (
-        <Section title="Tables" about="the largest first">
-          <Table name="Tables" columns={TABLES} rows={contents.tables} id={(row) => row.name} />
-        </Section>
-      )}
+      <Listed title="Sessions" about="the active ones first" columns={SESSIONS} rows={activity?.sessions} />
+      <Listed title="Locks" about="the awaited ones first" columns={LOCKS} rows={activity?.locks} />
+      <Listed title="Slowest statements" about="by their mean time" columns={STATEMENTS} rows={activity?.statements} />
+      <Listed title="Tables" about="the largest first" columns={TABLES} rows={contents?.tables} />
     </>
   );
 }

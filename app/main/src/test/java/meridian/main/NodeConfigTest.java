@@ -294,7 +294,7 @@ class NodeConfigTest {
                 postgres:
                   {startup: never, listen: "10.0.0.2:5432", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    binaries: [/opt/pg], user: pg, databases-max: 1, connections-max: 2, lag-max: 3s, failover-timeout: 4s,
-                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s, outbound-ports: [8]}
+                   failback-after: 5s, replace-after: 6s, restart-timeout: 7s, outbound-ports: [8], create-on-connect: true}
                 zookeeper:
                   {startup: always, listen: "10.0.0.2:2181", tls: {certificate: g.pem, key: h.pem, authorities: i.pem},
                    memory: 1MiB, connections-max: 2, replace-after: 3s}
@@ -511,7 +511,8 @@ class NodeConfigTest {
                                         Duration.ofSeconds(5),
                                         Duration.ofSeconds(6),
                                         Duration.ofSeconds(7),
-                                        List.of(8)),
+                                        List.of(8),
+                                        true),
                                 new ZooKeeperConfig(
                                         Startup.ALWAYS,
                                         new PortConfig(Address.parse("10.0.0.2:2181"), tls("g.pem", "h.pem", "i.pem")),

@@ -173,15 +173,17 @@ public final class EventLoops implements AutoCloseable {
                 .bind(kernel.unixAddress.apply(socket.toString()));
     }
 
-    /** Connects to a Unix domain socket. */
-    public ChannelFuture connect(Path socket, EventLoop loop, ChannelHandler handler) {
-        ChannelFactory<Channel> channels = kernel.unixClient::get;
-        return new Bootstrap()
-                .group(loop)
-                .channelFactory(channels)
-                .disableResolver()
-                .handler(handler)
-                .connect(kernel.unixAddress.apply(socket.toString()));
+    /** Connects to a Unix domain socket, or to a TCP address that is resolved. */
+    public ChannelFuture connect(SocketAddress address, EventLoop loop, ChannelHandler handler) {
+        Bootstrap bootstrap = new Bootstrap().group(loop).disableResolver().handler(handler);
+        if (address instanceof UnixDomainSocketAddress unix) {
+            ChannelFactory<Channel> channels = kernel.unixClient::get;
+            return bootstrap
+                    .channelFactory(channels)
+                    .connect(kernel.unixAddress.apply(unix.getPath().toString()));
+        }
+        ChannelFactory<Channel> channels = kernel.client::get;
+        return bootstrap.channelFactory(channels).connect(address);
     }
 
     public DatagramChannel newDatagrams() {

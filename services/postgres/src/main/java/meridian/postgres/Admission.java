@@ -69,12 +69,20 @@ final class Admission {
         if (login != null && !Poll.until(ROLE_TIMEOUT, () -> new Roles(sql, data.password()).has(login))) {
             throw new PostgresException("its server has not applied the user's rights yet");
         }
+        if (login != null && login.rights() == Login.Rights.READ && isPrimaryOf(request.epoch())) {
+            new Roles(sql, data.password()).restrictNewDatabases();
+        }
         return new Backends.Backend(data.socket(), group);
+    }
+
+    boolean hasDatabase(String name) {
+        return sql.holds("EXISTS (SELECT FROM pg_database WHERE datname::text = " + SqlSession.literal(name) + ")");
     }
 
     private synchronized @Nullable ChannelGroup groupFor(Backends.Request request) {
         return switch (request.purpose()) {
             case READ_ONLY, CANCEL -> clients;
+            case POOL -> null;
             case READ_WRITE -> isPrimaryOf(request.epoch()) ? clients : null;
             case REPLICATION -> isPrimaryOf(request.epoch()) ? standbys : null;
         };

@@ -12,6 +12,7 @@ import meridian.cluster.VoterPlacement;
 import meridian.component.api.Declaration;
 import meridian.component.api.ResourceKind;
 import meridian.paxos.Content;
+import meridian.postgres.catalog.Database;
 import meridian.postgres.server.Login;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -68,7 +69,7 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
     public Optional<String> nameProblem(String name) {
         return Optional.of(
                         "a name has up to 40 lower-case letters, digits, dashes and underscores, and is none of PostgreSQL's own")
-                .filter(_ -> !name.matches(SqlApi.NAME));
+                .filter(_ -> !name.matches(Database.NAME));
     }
 
     @Override

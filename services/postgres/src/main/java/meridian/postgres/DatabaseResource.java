@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import meridian.access.Permission;
 import meridian.base.Amount;
 import meridian.base.Poll;
 import meridian.cluster.Survival;
@@ -22,6 +23,7 @@ import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.catalog.Spec;
+import meridian.postgres.server.Login;
 import meridian.postgres.server.Parameters;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,13 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
     @Override
     public SqlApi.Details status(Request request, String name) {
         Health health = provisioning.health(name);
-        return details(health, host.peers().contents(health.database()).orElse(null));
+        return details(
+                health,
+                host.peers().contents(health.database()).orElse(null),
+                // Statements may have any data, also from rows that a reader cannot see.
+                request.may(Login.KIND, Permission.Action.ADMIN, name)
+                        ? host.peers().activity(health.database(), host.router().clients(health.database()))
+                        : null);
     }
 
     @Override
@@ -75,13 +83,13 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 .map(each -> kind().item(
                                 each.name(),
                                 settings(each),
-                                details(new Health(each, survey.getOrDefault(each.id(), Map.of())), null)))
+                                details(new Health(each, survey.getOrDefault(each.id(), Map.of())), null, null)))
                 .toList();
     }
 
-    SqlApi.Details details(Health health, SqlApi.@Nullable Contents contents) {
+    SqlApi.Details details(Health health, SqlApi.@Nullable Contents contents, @Nullable Activity activity) {
         List<Backup> backups = catalog.backups(health.database().id());
-        return new SqlApi.Details(health.status(host.node().cluster().members(), backups), backups, contents);
+        return new SqlApi.Details(health.status(host.node().cluster().members(), backups), backups, contents, activity);
     }
 
     @Override
@@ -195,8 +203,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
             return;
         }
         catalog.create(plan(change), host.config().databasesMax());
-        // The response is read from this node's replica, which may not have the new row yet.
-        host.node().state().catchUp();
+
         if (!change.wanted().parameters().isEmpty()) {
             Poll.until(START_TIMEOUT, () -> provisioning.health(name).commits());
             try {

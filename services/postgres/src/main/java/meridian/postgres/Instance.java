@@ -397,6 +397,7 @@ final class Instance implements AutoCloseable {
         boolean switchover = primary.epoch() == database.topology().epoch();
         if (switchover) {
             primary.prepareShutdown(SHUTDOWN_TIMEOUT);
+            host.pools().pauseAll(database);
         }
         stop(switchover ? SHUTDOWN_TIMEOUT : Duration.ZERO);
     }
@@ -441,6 +442,9 @@ final class Instance implements AutoCloseable {
     public void close() {
         job.close();
         maintenance.close();
+        if (primary().isPresent()) {
+            host.pools().pauseAll(database);
+        }
         stop(SHUTDOWN_TIMEOUT);
         Optional.ofNullable(upstream).ifPresent(Upstream::close);
         log.close();

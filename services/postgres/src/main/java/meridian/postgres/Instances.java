@@ -16,6 +16,8 @@ import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Backends;
+import meridian.postgres.proxy.Pools;
+import meridian.postgres.proxy.Router;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Installation;
 import meridian.postgres.server.PostgresException;
@@ -27,6 +29,8 @@ final class Instances implements AutoCloseable {
     private final PostgresConfig config;
     private final Catalog catalog;
     private final Backends backends;
+    private final Pools pools;
+    private final Router router;
     private final Peers peers;
     private final Map<String, Instance> running = new ConcurrentHashMap<>();
 
@@ -37,8 +41,13 @@ final class Instances implements AutoCloseable {
         this.node = node;
         this.config = config;
         this.catalog = new Catalog(node.state());
+        this.pools = new Pools(node, config, catalog);
         this.backends = new Backends(
-                node, request -> require(request.database()).admission().admit(request));
+                node,
+                request -> request.purpose() == Backends.Purpose.POOL
+                        ? pools.backend(request.database())
+                        : require(request.database()).admission().admit(request));
+        this.router = new Router(node, catalog, backends);
         this.peers = new Peers(node.cluster(), this);
     }
 
@@ -56,6 +65,14 @@ final class Instances implements AutoCloseable {
 
     Backends backends() {
         return backends;
+    }
+
+    Pools pools() {
+        return pools;
+    }
+
+    Router router() {
+        return router;
     }
 
     Peers peers() {
@@ -142,6 +159,7 @@ final class Instances implements AutoCloseable {
 
     @Override
     public void close() {
+        pools.close();
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("postgres-stop"))) {
             running.values().forEach(instance -> threads.execute(instance::close));
         }

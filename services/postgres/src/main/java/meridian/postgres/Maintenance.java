@@ -47,7 +47,7 @@ final class Maintenance implements AutoCloseable {
 
     private final List<Job> jobs;
     private final Map<String, String> errors = new ConcurrentSkipListMap<>();
-    private List<Long> reconciled = List.of();
+    private List<?> reconciled = List.of();
     private OptionalLong backupFailed = OptionalLong.empty();
 
     Maintenance(NodeContext node, Catalog catalog, Database first, DataDirectory data, Supplier<Report> report) {
@@ -89,14 +89,17 @@ final class Maintenance implements AutoCloseable {
     }
 
     private void reconcileRoles(Database database) {
+        String fingerprint = "";
         try {
-            new Roles(passwords, data.password()).restorePasswords();
+            Roles roles = new Roles(passwords, data.password());
+            roles.restorePasswords();
+            fingerprint = roles.fingerprint();
         } catch (PostgresException e) {
             // A user has locked a role, or the server is restarting. Logins that are affected say so.
             LOG.debug("Failed to check the passwords of database {}; retrying", first.name(), e);
         }
         Access access = node.access().state();
-        List<Long> version = List.of(database.topology().epoch(), access.revision());
+        List<?> version = List.of(database.topology().epoch(), access.revision(), fingerprint);
         if (!version.equals(reconciled)) {
             try (SqlSession sql = data.session("postgres", Server.QUERY_TIMEOUT)) {
                 new Roles(sql, data.password()).reconcile(access, database.name());

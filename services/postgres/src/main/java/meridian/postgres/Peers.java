@@ -10,16 +10,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Position;
+import meridian.postgres.proxy.Router;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Installation;
 import meridian.postgres.server.Parameters;
 import meridian.postgres.server.PostgresException;
+import meridian.postgres.server.Roles;
+import meridian.postgres.server.Server;
 import meridian.postgres.server.SqlSession;
 
 /** The calls between nodes, with their handlers. All methods block. */
@@ -37,11 +41,17 @@ final class Peers {
     private final Rpc<Offer, Boolean> offer;
     private final Rpc<Database, String> check;
     private final Rpc<Database, SqlApi.Contents> contents;
+    private final Rpc<Named, Activity> activity;
+    private final Rpc<Named, Boolean> has;
+    private final Rpc<Named, Boolean> ensure;
     private final Rpc<String, Boolean> restart;
     private final Rpc<String, String> archive;
     private final Rpc<String, String[]> log;
 
     private record Statuses(Map<String, InstanceStatus> byDatabase) {}
+
+    /** A database within the server that has this id. */
+    private record Named(String server, String database) {}
 
     private record Offer(String database, long epoch, Position position) {}
 
@@ -71,6 +81,24 @@ final class Peers {
                 Database.class,
                 SqlApi.Contents.class,
                 database -> inspect(local.require(database.id()).data(), database));
+        this.activity = cluster.rpc(
+                Rpc.Spec.bulk("postgres-activity", Named.class, Activity.class),
+                call -> Activity.of(
+                        cluster.self().node().name(), local.require(call.server).data(), call.database));
+        this.has = serve(
+                "has-database",
+                Named.class,
+                Boolean.class,
+                call -> local.require(call.server).admission().hasDatabase(call.database));
+        this.ensure = serve("ensure-database", Named.class, Boolean.class, call -> {
+            Instance instance = local.require(call.server);
+            if (!instance.admission().hasDatabase(call.database)) {
+                try (SqlSession sql = instance.data().session("postgres", Server.QUERY_TIMEOUT)) {
+                    sql.rows(Roles.createDatabase(call.database));
+                }
+            }
+            return true;
+        });
         this.restart = serve("restart", String.class, Boolean.class, id -> {
             local.require(id).restart();
             return true;
@@ -96,7 +124,9 @@ final class Peers {
                     sql.values("SELECT name FROM pg_settings WHERE pending_restart"),
                     sql.rows(TABLES).stream()
                             .map(row -> new SqlApi.TableRows(row.getFirst(), Long.parseLong(row.getLast())))
-                            .toList());
+                            .toList(),
+                    sql.values(
+                            "SELECT datname FROM pg_database WHERE datname NOT IN ('postgres', 'template0', 'template1', current_database()) ORDER BY 1 LIMIT 100"));
         }
     }
 
@@ -134,6 +164,39 @@ final class Peers {
 
     Optional<SqlApi.Contents> contents(Database database) {
         return askPrimary(database, contents, database, STATUS_TIMEOUT);
+    }
+
+    Activity activity(Database database, List<Router.Client> clients) {
+        return Activity.combine(
+                PostgresException.await(activity.callEach(
+                                aliveHosts(database), new Named(database.id(), database.name()), STATUS_TIMEOUT))
+                        .values(),
+                clients);
+    }
+
+    private Set<NodeId> aliveHosts(Database database) {
+        return cluster.nodes(member ->
+                member.isAlive() && database.hosts().contains(member.node().name()));
+    }
+
+    /** Returns the names of the servers that have a database. A standby may lag, so it is asked only if the primary does not respond. */
+    List<String> holders(List<Database> servers, String database) {
+        return servers.stream()
+                .gather(Gatherers.mapConcurrent(Math.max(1, servers.size()), server -> {
+                    Named named = new Named(server.id(), database);
+                    boolean found = askPrimary(server, has, named, STATUS_TIMEOUT)
+                            .orElseGet(() -> PostgresException.await(has.callEach(aliveHosts(server), named, TIMEOUT))
+                                    .containsValue(true));
+                    return Optional.of(server.name()).filter(_ -> found);
+                }))
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Creates a database within a server, unless it exists. Returns whether that has succeeded. */
+    boolean ensure(Database server, String database) {
+        return askPrimary(server, ensure, new Named(server.id(), database), Server.QUERY_TIMEOUT)
+                .isPresent();
     }
 
     /** A position after all earlier commits, which are then in the archive. */

@@ -1,9 +1,14 @@
 package meridian.postgres;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
@@ -119,6 +124,39 @@ public final class PostgresComponent implements Component<PostgresConfig> {
             return LibpqVariables.of(target);
         }
 
+        /** The URL names no database, and so leads to the user's only one. */
+        @Override
+        public Map<String, String> springProperties(ClientProtocol.Target target) {
+            Map<String, String> properties = new TreeMap<>();
+            properties.put(
+                    "spring.datasource.url",
+                    target.addresses().stream()
+                                    .map(Address::toString)
+                                    .collect(Collectors.joining(",", "jdbc:postgresql://", "/"))
+                            + target.tls()
+                                    .map(tls -> "?sslmode=verify-full&sslrootcert="
+                                            + URLEncoder.encode(
+                                                    tls.authorities()
+                                                            .toAbsolutePath()
+                                                            .toString(),
+                                                    StandardCharsets.UTF_8))
+                                    .orElse(""));
+            properties.put(
+                    "spring.datasource.username",
+                    target.login().map(ClientProtocol.Login::user).orElse(LibpqVariables.DEFAULT_USER));
+            target.login().ifPresent(login -> properties.put("spring.datasource.password", login.token()));
+            return properties;
+        }
+
+        @Override
+        public void reset(NodeContext node) {
+            Instances host = node.services().use(Provisioning.class).host();
+            host.catalog()
+                    .all()
+                    .forEach(database ->
+                            Truncation.run(host.require(database.id()).data()));
+        }
+
         @Override
         public boolean isLazyInDev() {
             return true;
@@ -130,8 +168,15 @@ public final class PostgresComponent implements Component<PostgresConfig> {
         }
 
         @Override
+        public void configureDev(
+                ObjectNode section, String advertisedHost, Function<ClientProtocol.DevOption, List<String>> options) {
+            section.put("create-on-connect", true);
+        }
+
+        @Override
         public void seed(NodeContext node, Address address, Function<ClientProtocol.DevOption, List<String>> options) {
-            options.apply(DATABASE).forEach(node.services().use(Provisioning.class)::ensure);
+            options.apply(DATABASE)
+                    .forEach(name -> node.services().use(Provisioning.class).ensure(name, name));
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
@@ -25,12 +26,13 @@ import meridian.postgres.catalog.Spec;
 import meridian.postgres.failover.Topology;
 import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Installation;
+import meridian.postgres.server.Login;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** Creates databases, empty or from a backup. It checks no permissions. */
-record Provisioning(Instances host, Frontend frontend) {
-    private static final Pattern NAME = Pattern.compile(SqlApi.NAME);
+record Provisioning(Instances host) implements Frontend.Servers {
+    private static final Pattern NAME = Pattern.compile(Database.NAME);
     private static final DateTimeFormatter TIMESTAMP = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd HH:mm:ss.SSSSSS'+00'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
@@ -62,15 +64,29 @@ record Provisioning(Instances host, Frontend frontend) {
                         cluster.members().stream().map(ClusterMember::site).toList()));
     }
 
-    /** Returns when it commits. An existing database is left as it is. */
-    void ensure(String name) {
-        if (host.catalog().find(name).isEmpty()) {
-            add(new SqlApi.Create(name, null, null), null, usual(), null);
+    @Override
+    public List<String> holders(List<String> servers, String database) {
+        return host.peers()
+                .holders(
+                        servers.stream()
+                                .flatMap(name -> host.catalog().find(name).stream())
+                                .toList(),
+                        database);
+    }
+
+    /** Returns when the server commits. Clients often open their first connections at the same time, so it does one thing at a time. */
+    @Override
+    public synchronized void ensure(String server, String database) {
+        Refusal.unless(Bytes.utf8(database).length() <= Login.NAME_BYTES_MAX, "Its name is too long.");
+        if (host.catalog().find(server).isEmpty()) {
+            add(new SqlApi.Create(server, null, null), null, usual(), null);
         }
         Refusal.unless(
-                Poll.until(Duration.ofMinutes(1), () -> health(name).commits()),
-                "Database \"" + name + "\" did not start: see meridian sql show.");
-        frontend.update();
+                Poll.until(Duration.ofMinutes(1), () -> health(server).commits()),
+                "Database \"" + server + "\" did not start: see meridian sql show.");
+        Refusal.unless(
+                host.peers().ensure(host.catalog().require(server), database),
+                "Its server has failed: see meridian sql logs " + server + ".");
     }
 
     Health health(String name) {

@@ -60,10 +60,14 @@ final class RunningPostgres implements RunningComponent {
     RunningPostgres(PostgresConfig config, NodeContext node) {
         this.node = node;
         this.instances = new Instances(node, config);
-        this.frontend = new Frontend(node, config, instances.catalog(), instances.backends());
-        Provisioning provisioning = new Provisioning(instances, frontend);
+        Provisioning provisioning = new Provisioning(instances);
+        this.frontend =
+                new Frontend(node, config, instances.catalog(), instances.router(), instances.pools(), provisioning);
+        if (config.enabled() && config.createOnConnect()) {
+            frontend.update();
+        }
         node.services().offer(Provisioning.class, provisioning);
-        new SqlOperations(provisioning).register();
+        new SqlOperations(provisioning, frontend).register();
         this.activation = node.jobs().every("activate", IDLE_INTERVAL, this::activate);
         this.subscriptions = List.of(
                 instances.catalog().watch(this::trigger), node.links().onDisconnect(() -> jobs.forEach(Job::trigger)));
@@ -92,6 +96,7 @@ final class RunningPostgres implements RunningComponent {
                     ? List.of(
                             node.jobs().every("replicas", INTERVAL.multipliedBy(5), instances::reconcile),
                             node.jobs().every("connections", INTERVAL.dividedBy(2), frontend::update),
+                            node.jobs().every("pools", INTERVAL, instances.pools()::update),
                             node.jobs().every("tunnels", INTERVAL.multipliedBy(2), instances.backends()::probe),
                             node.jobs().every("survey", INTERVAL, this::survey))
                     : List.of();
@@ -194,6 +199,11 @@ final class RunningPostgres implements RunningComponent {
             status = status.with(listed(Problem.warning(
                     "A PostgreSQL replica fails on " + node.links().self(), "The node keeps retrying.")));
         }
+        if (instances.pools().anyFails()) {
+            status = status.with(Problem.warning(
+                    "PgBouncer fails on " + node.links().self(),
+                    "The node keeps restarting it. Its log has the reason."));
+        }
         if (failingBackups(local) > 0) {
             status = status.with(listed(Problem.warning(
                     "PostgreSQL's backups fail on " + node.links().self(),
@@ -210,7 +220,12 @@ final class RunningPostgres implements RunningComponent {
     private ComponentStatus state(Details details) {
         int databases = instances.catalog().all().size();
         if (databases == 0) {
-            return new ComponentStatus(ComponentStatus.State.IDLE, details.listen + ": opens with the first database");
+            return new ComponentStatus(
+                    ComponentStatus.State.IDLE,
+                    details.listen
+                            + (instances.config().createOnConnect()
+                                    ? ": no database yet"
+                                    : ": opens with the first database"));
         }
         if (surveyed.isEmpty()) {
             return new ComponentStatus(ComponentStatus.State.STARTING, details.listen + ": waiting for the store");
@@ -287,7 +302,7 @@ final class RunningPostgres implements RunningComponent {
 
     @Override
     public Optional<BackupSource> backupSource() {
-        return Optional.of(new DatabaseSource(new Provisioning(instances, frontend)));
+        return Optional.of(new DatabaseSource(new Provisioning(instances)));
     }
 
     /** When all nodes stop together, the primary may be the first. That must not cause a failover. */

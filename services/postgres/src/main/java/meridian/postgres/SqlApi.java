@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The actions on databases, besides those of {@link DatabaseKind}, and the records of their status. */
 public final class SqlApi {
-    /** The regular expression for the names of databases. */
-    public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
 
     public static final ApiCall<String, Status> STATUS = ApiCall.named(
             "GET databases/{name}/status",
@@ -120,12 +118,25 @@ public final class SqlApi {
             long starts,
             String error) {}
 
-    /** @param contents null in a list, and if the primary does not respond */
+    /**
+     * @param contents null in a list, and if the primary does not respond
+     * @param activity null in a list, and for users other than the database's admins
+     */
     public record Details(
-            Status status, List<Backup> backups, @Nullable Contents contents) {}
+            Status status,
+            List<Backup> backups,
+            @Nullable Contents contents,
+            @Nullable Activity activity) {}
 
-    /** @param pendingRestart the parameters that take effect at the next restart */
-    public record Contents(long bytes, List<String> pendingRestart, List<TableRows> tables) {}
+    /**
+     * @param pendingRestart the parameters that take effect at the next restart
+     * @param otherDatabases those that were created in SQL
+     */
+    public record Contents(
+            long bytes,
+            List<String> pendingRestart,
+            List<TableRows> tables,
+            @Nullable List<String> otherDatabases) {}
 
     /** @param rows an estimate */
     public record TableRows(String name, long rows) {}

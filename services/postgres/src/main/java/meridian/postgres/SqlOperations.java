@@ -16,6 +16,7 @@ import meridian.component.api.Endpoints;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Replica;
+import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
 import meridian.postgres.server.PostgresException;
 import meridian.server.Refusal;
@@ -28,11 +29,13 @@ final class SqlOperations {
 
     private final Instances host;
     private final Provisioning provisioning;
+    private final Frontend frontend;
     private final Catalog catalog;
     private final Cluster cluster;
     private final Endpoints api;
 
-    SqlOperations(Provisioning provisioning) {
+    SqlOperations(Provisioning provisioning, Frontend frontend) {
+        this.frontend = frontend;
         this.host = provisioning.host();
         this.provisioning = provisioning;
         this.catalog = host.catalog();
@@ -45,7 +48,7 @@ final class SqlOperations {
         host.node().api().serve(databases);
         api.read(SqlApi.STATUS, (request, name) -> {
             request.require(Login.KIND, Permission.Action.READ, name);
-            return databases.details(provisioning.health(name), null).status();
+            return databases.details(provisioning.health(name), null, null).status();
         });
         api.read(SqlApi.ENDPOINT, (_, _) -> endpoint());
         // The copy has the source's functions and parameters, so reading it is not enough.
@@ -82,12 +85,12 @@ final class SqlOperations {
                 host.config().enabled(),
                 "PostgreSQL is disabled on " + cluster.self().node() + ": name another node with --endpoints.");
         Address listen = host.config().port().listen();
-        provisioning.frontend().update();
+        frontend.update();
         return new SqlApi.Endpoint(
                 listen.isWildcard() ? host.node().locality().host() : listen.host(),
                 listen.port(),
                 host.config().port().tls().isPresent(),
-                provisioning.frontend().bindError().orElse(""));
+                frontend.bindError().orElse(""));
     }
 
     /** The successor's region becomes the home, or the primary would move back. */

@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import meridian.base.Machine;
 import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Replica;
@@ -119,6 +122,68 @@ class FailoverTest {
 
         assertThat(shop.ready()).isEqualTo(standby);
         assertThat(rows(primary)).isEqualTo("1");
+    }
+
+    @Test
+    void a_pool_serves_more_clients_than_the_server_accepts_and_holds_them_through_a_switchover() throws SQLException {
+        List<Connection> clients = IntStream.range(0, 210)
+                .mapToObj(each -> Databases.connect(shop.port(each % 3), "shop.pooler?prepareThreshold=0", "any", ""))
+                .toList();
+        AtomicBoolean switched = new AtomicBoolean();
+        List<CompletableFuture<Integer>> writers = clients.stream()
+                .map(client -> CompletableFuture.supplyAsync(
+                        () -> {
+                            int inserts = 0;
+                            for (boolean last = false; !last; inserts++) {
+                                last = switched.get();
+                                Databases.query(client, "INSERT INTO t SELECT 2 FROM pg_sleep(0.05)");
+                            }
+                            return inserts;
+                        },
+                        Thread::startVirtualThread))
+                .toList();
+        try {
+            commands.done("sql switchover shop --to n" + (standby + 1));
+        } finally {
+            switched.set(true);
+        }
+
+        int acknowledged = writers.stream().mapToInt(CompletableFuture::join).sum();
+        assertThat(shop.query(standby, "SELECT count(*) FROM t WHERE n = 2")).isEqualTo(Integer.toString(acknowledged));
+        assertThat(commands.done("sql show shop")).contains("the pool on n");
+        for (Connection client : clients) {
+            client.close();
+        }
+    }
+
+    @Test
+    void a_pooled_query_can_be_cancelled() throws SQLException {
+        try (Connection client = Databases.connect(shop.port(standby), "shop.pooler", "any", "");
+                Statement statement = client.createStatement()) {
+            statement.setQueryTimeout(1);
+
+            assertThatThrownBy(() -> statement.execute("SELECT pg_sleep(600)"))
+                    .hasMessageContaining("canceling statement");
+        }
+    }
+
+    @Test
+    void the_sessions_have_their_clients_addresses_and_a_lock_names_its_holder() throws SQLException {
+        try (Connection holder = shop.open(standby);
+                Connection waiter = shop.open(primary)) {
+            String pid = Databases.query(holder, "SELECT pg_backend_pid()");
+            Databases.query(holder, "BEGIN; LOCK t");
+            CompletableFuture<String> blocked =
+                    CompletableFuture.supplyAsync(() -> Databases.query(waiter, "TABLE t"), Thread::startVirtualThread);
+
+            commands.until(
+                    "sql show shop",
+                    "(?s)" + pid + " +meridian +shop +127.0.0.1 +idle in transaction.*public.t +AccessShareLock +"
+                            + pid);
+
+            Databases.query(holder, "COMMIT");
+            assertThat(blocked.join()).isEqualTo("1");
+        }
     }
 
     @Test

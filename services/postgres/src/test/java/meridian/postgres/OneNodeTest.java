@@ -275,6 +275,116 @@ class OneNodeTest {
                 .isEqualTo("SCRAM-SHA-256$1:");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"template0", "template1"})
+    void an_admin_creates_a_database_that_has_the_same_grants(String template) {
+        grant("admin");
+        String name = "from_" + template;
+
+        assertThatThrownBy(() -> Databases.query(shop.port(0), name, "anna", ""))
+                .cause()
+                .extracting("SQLState")
+                .isEqualTo("3D000");
+        Databases.query(shop.port(0), "postgres", "anna", "CREATE DATABASE " + name + " TEMPLATE " + template);
+        Databases.query(shop.port(0), name, "anna", "CREATE TABLE t AS SELECT 7 n");
+        assertThatThrownBy(() -> Databases.query(
+                        shop.port(0), name, "anna", "SELECT pg_create_logical_replication_slot('s', '/tmp/library')"))
+                .hasMessageContaining("permission denied");
+        assertThat(commands.done("sql show shop --user anna")).contains(name);
+
+        grant("read");
+
+        assertThat(Databases.query(shop.port(0), name, "anna", "TABLE t")).isEqualTo("7");
+        assertThat(List.of("DELETE FROM t", "CREATE TEMP TABLE x ()", "CREATE DATABASE x", "CREATE ROLE x"))
+                .allSatisfy(sql -> assertThatThrownBy(() -> Databases.query(shop.port(0), name, "anna", sql))
+                        .hasMessageContaining("permission denied"));
+    }
+
+    @Test
+    void a_role_cannot_exceed_the_admin_who_creates_it() {
+        grant("admin");
+        as("root", "SELECT 1");
+        as("anna", "CREATE ROLE helper CREATEDB; GRANT helper TO meridian_owner; GRANT SELECT ON t TO helper");
+
+        assertThat(List.of(
+                        "ALTER ROLE helper SUPERUSER",
+                        "ALTER ROLE helper BYPASSRLS",
+                        "GRANT root TO helper",
+                        "GRANT meridian_agent TO helper",
+                        "GRANT pg_execute_server_program TO helper",
+                        "GRANT pg_read_server_files TO helper",
+                        "GRANT pg_write_server_files TO helper",
+                        "GRANT pg_read_all_data TO helper",
+                        "CREATE ROLE other IN ROLE pg_write_all_data",
+                        "ALTER ROLE meridian_agent PASSWORD 'x'"))
+                .allSatisfy(sql -> assertThatThrownBy(() -> as("anna", sql))
+                        .hasMessageFindingMatch("permission denied|must be|does not exist"));
+    }
+
+    @Test
+    void an_admin_gains_nothing_from_a_role_whose_user_becomes_root() {
+        grant("admin");
+        as("anna", "CREATE ROLE boss; GRANT boss TO anna");
+        commands.pipe("secret\nsecret\n", "user", "add", "boss", "--user", "root");
+        commands.done("user grant boss root --user root");
+
+        assertThat(as("boss", "SHOW is_superuser")).isEqualTo("on");
+        assertThatThrownBy(() -> as("anna", "SET ROLE boss")).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void a_former_admin_keeps_no_membership_that_leads_to_the_owner() {
+        grant("admin");
+        as("root", "CREATE ROLE backdoor IN ROLE meridian_owner ROLE anna");
+
+        grant("read");
+
+        assertThatThrownBy(() -> as("anna", "SET ROLE meridian_owner")).hasMessageContaining("permission denied");
+    }
+
+    @Test
+    void a_disabled_role_of_a_user_is_restored() {
+        grant("read");
+        as("anna", "SELECT 1");
+        as("root", "ALTER ROLE anna NOLOGIN");
+
+        assertThat(as("anna", "SELECT 1")).isEqualTo("1");
+    }
+
+    @Test
+    void a_client_that_names_no_database_gets_the_only_one_of_its_user() {
+        grant("read");
+
+        assertThat(Databases.query(shop.port(0), "", "anna", "SELECT current_database()"))
+                .isEqualTo("shop");
+    }
+
+    @Test
+    void a_pooled_connection_has_the_users_current_rights() throws SQLException {
+        grant("admin");
+        try (Connection admin = Databases.connect(shop.port(0), "shop.pooler", "anna", "secret")) {
+            assertThat(Databases.query(admin, "SELECT session_user || ' ' || current_user"))
+                    .isEqualTo("anna meridian_owner");
+
+            grant("read");
+
+            assertThatThrownBy(() -> Databases.query(shop.port(0), "shop.pooler", "anna", "DELETE FROM t"))
+                    .hasMessageContaining("permission denied");
+            Databases.awaitClosed(admin);
+        }
+    }
+
+    @Test
+    void only_admins_see_the_statements() {
+        as("root", "SELECT pg_sleep(0.3) AS confidential");
+
+        grant("admin");
+        assertThat(commands.done("sql show shop --user anna"))
+                .containsPattern("(?s)Slowest statements.*AS confidential");
+        grant("read");
+        assertThat(commands.done("sql show shop --output json --user anna")).doesNotContain("confidential");
+    }
+
     @Test
     void a_wrong_password_is_refused() {
         assertThatThrownBy(() -> Databases.connect(shop.port(0), "shop", "root", "wrong"))

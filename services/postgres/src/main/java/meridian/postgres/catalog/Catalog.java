@@ -61,6 +61,8 @@ public final class Catalog {
                     "postgres.databases-max allows " + limit + " databases.");
             row(database.name()).put(txn, database);
         });
+        // The caller reads this node's replica next, which may not have the new row yet.
+        state.catchUp();
     }
 
     public Database update(String name, UnaryOperator<Database> change) {

@@ -24,6 +24,9 @@ public record Database(
         Spec spec,
         List<String> nodes,
         Topology topology) {
+    /** The regular expression for its name. */
+    public static final String NAME = "(?!postgres$|template[01]$)[a-z][a-z0-9_-]{0,39}";
+
     /**
      * @param timeline the newest one of the source
      * @param target the parameters that end the recovery; none for the end of the archive

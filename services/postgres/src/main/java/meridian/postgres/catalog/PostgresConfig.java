@@ -24,7 +24,8 @@ public record PostgresConfig(
         Duration failbackAfter,
         Duration replaceAfter,
         Duration restartTimeout,
-        List<Integer> outboundPorts) {
+        List<Integer> outboundPorts,
+        boolean createOnConnect) {
     public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, false);
 
     public static PostgresConfig read(Fields fields) {
@@ -40,7 +41,7 @@ public record PostgresConfig(
                         fields.optionalGroup(
                                 "tls",
                                 TlsFiles.withAuthorities(
-                                        "PEM file with the CAs for client certificates, which are then required."),
+                                        "PEM file with the CAs for client certificates. Clients then need one while access control is off."),
                                 "TLS for both ports, which then refuse plaintext.")),
                 fields
                         .values(
@@ -87,7 +88,12 @@ public record PostgresConfig(
                         "outbound-ports",
                         Kinds.number("a port", 1, 65_535),
                         "5432",
-                        "The TCP ports to which a database may connect, for foreign tables and subscriptions."));
+                        "The TCP ports to which a database may connect, for foreign tables and subscriptions."),
+                fields.value(
+                        "create-on-connect",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Create a database when an admin's client first names it, as `meridian dev` does."));
     }
 
     public PortConfig readOnlyPort() {

@@ -8,13 +8,16 @@ import meridian.postgres.server.Login;
 
 /** The environment of {@code psql} and other clients of libpq. */
 public final class LibpqVariables {
+    /** The role of all clients while access control is off. */
+    public static final String DEFAULT_USER = Login.OPEN.role();
+
     private LibpqVariables() {}
 
     public static Map<String, String> of(ClientProtocol.Target target) {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("PGHOST", target.addresses().getFirst().host());
         variables.put("PGPORT", Integer.toString(target.addresses().getFirst().port()));
-        variables.put("PGUSER", target.login().map(ClientProtocol.Login::user).orElse(Login.OPEN.role()));
+        variables.put("PGUSER", target.login().map(ClientProtocol.Login::user).orElse(DEFAULT_USER));
         target.login().ifPresent(login -> variables.put("PGPASSWORD", login.token()));
         target.tls().ifPresent(tls -> {
             variables.put("PGSSLMODE", "verify-full");

@@ -63,7 +63,7 @@ final class LifecycleCommands {
                 screen.remark("The primary could not archive its last commits, so the copy may lack them.");
             }
             waiting.follow(
-                    () -> new SqlApi.Details(SqlApi.STATUS.send(cluster, copy), List.of(), null),
+                    () -> new SqlApi.Details(SqlApi.STATUS.send(cluster, copy), List.of(), null, null),
                     DatabaseKind.KIND::pending,
                     COPY_TIMEOUT,
                     screen);

@@ -2,18 +2,25 @@ package meridian.postgres.command;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import meridian.base.Amount;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.component.Formats;
 import meridian.component.api.Item;
+import meridian.postgres.Activity;
 import meridian.postgres.SqlApi;
 import meridian.postgres.catalog.Backup;
 import org.jspecify.annotations.Nullable;
 
 /** The output of {@code sql list} and {@code sql show}. */
 record StatusText(Screen screen) {
+    private static final int ROWS_MAX = 10;
+    private static final int CELL_LENGTH_MAX = 60;
+
     static String state(SqlApi.Status status) {
         String reason = status.reason().isEmpty() ? status.backupError() : status.reason();
         return status.state().label() + (reason.isEmpty() ? "" : ": " + Text.printable(reason));
@@ -84,6 +91,60 @@ record StatusText(Screen screen) {
             if (!contents.pendingRestart().isEmpty()) {
                 screen.print("Pending restart: " + Formats.list(contents.pendingRestart()) + ".");
             }
+            if (contents.otherDatabases() != null && !contents.otherDatabases().isEmpty()) {
+                screen.print(Text.printable(
+                        "Other databases in its server: " + Formats.list(contents.otherDatabases()) + "."));
+            }
         }
+        Optional.ofNullable(details.activity()).ifPresent(this::show);
+    }
+
+    private void show(Activity activity) {
+        section(
+                "Sessions",
+                "NODE PID USER DATABASE CLIENT STATE FOR QUERY",
+                activity.sessions(),
+                each -> List.of(
+                        each.node(),
+                        each.pid(),
+                        each.user(),
+                        each.database(),
+                        each.client(),
+                        each.state(),
+                        Formats.duration(each.millis()),
+                        each.query()));
+        section(
+                "Locks",
+                "NODE PID OBJECT MODE WAITS-FOR",
+                activity.locks(),
+                each -> List.of(each.node(), each.pid(), each.object(), each.mode(), each.waitsFor()));
+        section(
+                "Slowest statements",
+                "NODE CALLS MEAN QUERY",
+                activity.statements(),
+                each -> List.of(
+                        each.node(),
+                        each.calls(),
+                        String.format(Locale.ROOT, "%.1f ms", each.meanMillis()),
+                        each.query()));
+    }
+
+    private <T> void section(String title, String columns, List<T> rows, Function<T, List<?>> cells) {
+        if (!rows.isEmpty()) {
+            screen.print("");
+            screen.print(title + (rows.size() > ROWS_MAX ? " (--output json has more):" : ":"));
+            screen.table(
+                    columns,
+                    rows.stream()
+                            .limit(ROWS_MAX)
+                            .map(row -> cells.apply(row).stream()
+                                    .map(StatusText::cell)
+                                    .toList()));
+        }
+    }
+
+    private static String cell(Object value) {
+        String line = Text.printable(value.toString().strip().replaceAll("\\s+", " "));
+        return line.length() > CELL_LENGTH_MAX ? line.substring(0, CELL_LENGTH_MAX - 1) + "…" : orDash(line);
     }
 }

@@ -8,7 +8,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import java.nio.file.Path;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.function.Function;
 import meridian.base.NodeId;
@@ -34,7 +34,9 @@ public final class Backends {
         READ_WRITE,
         READ_ONLY,
         CANCEL,
-        REPLICATION
+        REPLICATION,
+        /** The connection goes to the node's PgBouncer instead of a server. */
+        POOL
     }
 
     /**
@@ -52,11 +54,11 @@ public final class Backends {
     }
 
     /** @param connections closed for good when the server may no longer serve the request */
-    public record Backend(Path socket, ChannelGroup connections) {}
+    public record Backend(SocketAddress socket, ChannelGroup connections) {}
 
     private record Open(String from, long stream, Request request) {}
 
-    /** @param local throws if this node's server does not fit the request; may block */
+    /** @param local throws if this node's server or pool does not fit the request; may block */
     public Backends(NodeContext node, Function<Request, Backend> local) {
         this.node = node;
         this.local = local;

@@ -35,8 +35,8 @@ final class Handshake extends ByteToMessageDecoder {
     private static final int NEGOTIATIONS_MAX = 2;
     private static final long TIMEOUT_SECONDS = 30;
 
-    private final Frontend frontend;
-    private final Frontend.Port port;
+    private final Acceptor acceptor;
+    private final Port port;
     private final Listener.Client client;
     private State state = State.STARTUP;
     private boolean encrypted;
@@ -51,6 +51,25 @@ final class Handshake extends ByteToMessageDecoder {
         WAITING
     }
 
+    /** Decides about the clients of a port. */
+    interface Acceptor {
+        boolean needsPassword(Hello hello);
+
+        /** Authenticates and authorizes a client, and connects it. It blocks. */
+        Relay connect(Hello hello, Optional<String> password);
+
+        /** Connects a request to cancel a query. It blocks. */
+        Relay cancel(Channel client, byte[] key);
+    }
+
+    record Port(Listener listener, Backends.Purpose purpose, boolean tls) {
+        Port serve(Acceptor acceptor) {
+            listener.acceptBeforeTls(
+                    client -> client.channel().pipeline().addLast(new Handshake(acceptor, this, client)));
+            return this;
+        }
+    }
+
     /** A startup message. */
     record Hello(Listener.Client client, Backends.Purpose purpose, int version, Map<String, String> parameters) {
         String user() {
@@ -58,7 +77,9 @@ final class Handshake extends ByteToMessageDecoder {
         }
 
         String database() {
-            return parameters.getOrDefault("database", user());
+            return Optional.ofNullable(parameters.get("database"))
+                    .filter(name -> !name.isEmpty())
+                    .orElse(user());
         }
 
         InetAddress address() {
@@ -72,8 +93,8 @@ final class Handshake extends ByteToMessageDecoder {
      */
     record Relay(ChannelHandler handler, Bytes first, boolean filtered) {}
 
-    Handshake(Frontend frontend, Frontend.Port port, Listener.Client client) {
-        this.frontend = frontend;
+    private Handshake(Acceptor acceptor, Port port, Listener.Client client) {
+        this.acceptor = acceptor;
         this.port = port;
         this.client = client;
     }
@@ -119,14 +140,14 @@ final class Handshake extends ByteToMessageDecoder {
             negotiate(code == SSL_REQUEST && port.tls());
         } else if (code == CANCEL_REQUEST) {
             byte[] key = ByteBufUtil.getBytes(body);
-            relay(() -> frontend.cancel(client.channel(), key));
+            relay(() -> acceptor.cancel(client.channel(), key));
         } else {
             SqlState.PROTOCOL_VIOLATION.unless(code >> 16 == 3, "unsupported frontend protocol");
             SqlState.INVALID_AUTHORIZATION.unless(
                     encrypted || !port.tls(), "this port requires TLS: connect with sslmode=verify-full");
             version = code;
             parameters = parameters(strings(body));
-            if (frontend.logins().needsPassword(hello())) {
+            if (acceptor.needsPassword(hello())) {
                 state = State.PASSWORD;
                 client.channel().writeAndFlush(Unpooled.wrappedBuffer(Messages.passwordRequest()));
             } else {
@@ -140,7 +161,7 @@ final class Handshake extends ByteToMessageDecoder {
         if (tls) {
             client.channel().pipeline().remove(this);
             port.listener().startTls(client, secured -> {
-                Handshake next = new Handshake(frontend, port, secured);
+                Handshake next = new Handshake(acceptor, port, secured);
                 next.encrypted = true;
                 secured.channel().pipeline().addLast(next);
             });
@@ -164,7 +185,7 @@ final class Handshake extends ByteToMessageDecoder {
     }
 
     private void logIn(Optional<String> password) {
-        relay(() -> frontend.connect(hello(), password));
+        relay(() -> acceptor.connect(hello(), password));
     }
 
     private void relay(Supplier<Relay> connect) {

@@ -57,8 +57,8 @@ record Logins(NodeContext node, PortConfig port) {
             throw audited(
                     hello,
                     password.isPresent()
-                            ? SqlState.INVALID_PASSWORD.because(
-                                    "password authentication failed for user \"" + hello.user() + "\"")
+                            ? SqlState.INVALID_PASSWORD.because("password authentication failed for user \""
+                                    + hello.user() + "\": log in as a user of Meridian")
                             : SqlState.INVALID_AUTHORIZATION.because(
                                     "clients on other machines have to log in: turn access control on"));
         }

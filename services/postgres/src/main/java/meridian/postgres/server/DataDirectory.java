@@ -3,6 +3,8 @@ package meridian.postgres.server;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +47,7 @@ public final class DataDirectory implements AutoCloseable {
     private final Password password;
     private final Environment machine;
     private final Shell shell;
+    private final boolean tracksStatements;
     private final Timelines timelines;
     private volatile Optional<Identity> identity;
 
@@ -61,6 +64,7 @@ public final class DataDirectory implements AutoCloseable {
         this.folder = folder.toAbsolutePath();
         this.machine = machine;
         this.password = password;
+        this.tracksStatements = installation.hasLibrary(Parameters.STATEMENTS, machine.disk());
         this.shell = new Shell(installation, this.folder, config, sandboxes);
         this.timelines = new Timelines(walFolder(), machine.disk(), shell);
         Disk disk = machine.disk();
@@ -116,8 +120,8 @@ public final class DataDirectory implements AutoCloseable {
         return Path.of(folder + ".log");
     }
 
-    public Path socket() {
-        return socketFolder.resolve(".s.PGSQL.5432");
+    public SocketAddress socket() {
+        return UnixDomainSocketAddress.of(socketFolder.resolve(".s.PGSQL.5432"));
     }
 
     public Path upstreamSocket() {
@@ -125,15 +129,16 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     public SqlSession session(String database, Duration timeout) {
-        return new SqlSession(socket(), password, database, false, timeout);
+        return new SqlSession(socket(), password, Map.of("database", database), timeout);
     }
 
     SqlSession replicationSession(Duration timeout) {
-        return new SqlSession(socket(), password, "postgres", true, timeout);
+        return new SqlSession(socket(), password, Map.of("database", "postgres", "replication", "true"), timeout);
     }
 
     SqlSession primarySession(Duration timeout) {
-        return new SqlSession(upstreamSocket(), password, "postgres", false, timeout);
+        return new SqlSession(
+                UnixDomainSocketAddress.of(upstreamSocket()), password, Map.of("database", "postgres"), timeout);
     }
 
     public Password password() {
@@ -161,16 +166,24 @@ public final class DataDirectory implements AutoCloseable {
         shell.run(
                 "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
         configure(Parameters.of(database));
-        runSingleUser(Roles.setup(database));
+        runSingleUser("postgres", Roles.setup(database));
+        // An admin can copy each of these to a new database.
+        List.of("postgres", "template1", "template0").forEach(each -> runSingleUser(each, Roles.SETUP_TEMPLATE));
+        runSingleUser("postgres", Roles.setupFirstDatabase(database.name(), tracksStatements));
         shell.run("exec initdb --sync-only");
     }
 
     /** Also performs crash recovery, and records the parameters that standbys need. */
     public void runSingleUser(List<String> statements) {
+        runSingleUser("postgres", statements);
+    }
+
+    private void runSingleUser(String database, List<String> statements) {
         shell.pipe(
                 process -> write(
                         process, statements.stream().map(each -> each + ";\n\n").collect(Collectors.joining())),
-                "exec postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0 postgres >/dev/null");
+                "exec postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0 $1 >/dev/null",
+                database);
     }
 
     private static boolean write(Process process, String input) throws IOException {
@@ -209,10 +222,13 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Also undoes ALTER SYSTEM, which would change only one replica. */
     public void configure(Map<String, String> parameters) {
-        shell.runUnconfined("""
+        shell.runUnconfined(
+                """
                 printf %s "$1" >$HOME/draft; mv $HOME/draft $PGDATA/postgresql.conf
                 printf %s "$2" >$HOME/draft; mv $HOME/draft $PGDATA/pg_hba.conf
-                : >$PGDATA/postgresql.auto.conf""", Parameters.format(parameters), Parameters.HBA);
+                : >$PGDATA/postgresql.auto.conf""",
+                Parameters.format(tracksStatements ? Parameters.trackingStatements(parameters) : parameters),
+                Parameters.HBA);
     }
 
     /**

@@ -28,6 +28,14 @@ public record Installation(int major, Path folder) {
                 .toList();
     }
 
+    /** Returns whether it has a library that some systems put into a separate package. */
+    boolean hasLibrary(String name, Disk disk) {
+        Path root =
+                disk.withoutLinks(folder.resolve("postgres")).resolve("../..").normalize();
+        return Stream.of("lib", "lib/postgresql", "lib64/pgsql")
+                .anyMatch(each -> disk.exists(root.resolve(each).resolve(name + ".so")));
+    }
+
     private static Stream<Path> usualFolders() {
         return Stream.concat(
                         IntStream.rangeClosed(OLDEST, NEWEST_SEARCHED)

@@ -18,7 +18,8 @@ public record Login(String role, Rights rights) {
 
     public static final Login ROOT = new Login(Access.ROOT, Rights.SUPERUSER);
 
-    private static final int NAME_BYTES_MAX = 63;
+    /** The longest name of a role or a database in PostgreSQL. */
+    public static final int NAME_BYTES_MAX = 63;
 
     public enum Rights {
         NONE,
@@ -55,6 +56,13 @@ public record Login(String role, Rights rights) {
                         .filter(login -> login.rights != Rights.NONE && login.hasValidName())
                         .toList()
                 : List.of(OPEN, ROOT);
+    }
+
+    /** Returns whether this is one of the logins that the database needs. */
+    public boolean isCurrent(Access access, String database) {
+        return access.enabled()
+                ? equals(of(role, new Authorizer(access, new Caller.Certified(role)), database))
+                : equals(OPEN) || equals(ROOT);
     }
 
     /** PostgreSQL would truncate a longer name, possibly to that of another user. */

@@ -29,6 +29,8 @@ public final class Parameters {
     /** Until a primary has its quorum, commits wait for a standby that does not exist. */
     static final String NO_STANDBY = "none";
 
+    static final String STATEMENTS = "pg_stat_statements";
+
     private static final int VALUE_LENGTH_MAX = 500;
 
     /** Some are the node's own, and some are reserved for it. */
@@ -119,6 +121,14 @@ public final class Parameters {
         if (database.major() >= 17) {
             all.put("allow_alter_system", "off");
         }
+        return all;
+    }
+
+    /** Adds the library that records the time of each statement. It leaves out utility statements, which may have passwords. */
+    static Map<String, String> trackingStatements(Map<String, String> parameters) {
+        Map<String, String> all = new TreeMap<>(parameters);
+        all.merge("shared_preload_libraries", STATEMENTS, (given, own) -> given + "," + own);
+        all.putIfAbsent(STATEMENTS + ".track_utility", "off");
         return all;
     }
 

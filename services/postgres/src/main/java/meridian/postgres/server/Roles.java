@@ -3,6 +3,7 @@ package meridian.postgres.server;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,9 +13,9 @@ import meridian.postgres.catalog.Password;
 
 /** Keeps a role for each user with rights on the database. A role's comment names the rights that it was given. */
 public final class Roles {
-    static final String AGENT = "meridian_agent";
+    public static final String AGENT = "meridian_agent";
 
-    private static final String OWNER = "meridian_owner";
+    public static final String OWNER = "meridian_owner";
     private static final String DELETED = "meridian_deleted_";
     private static final String COMMENT = "Meridian user: ";
 
@@ -80,6 +81,27 @@ public final class Roles {
             ALTER EVENT TRIGGER meridian_require_admin ENABLE ALWAYS;
             ALTER EXTENSION plpgsql ADD EVENT TRIGGER meridian_require_admin""";
 
+    /**
+     * Before PostgreSQL 16, a role with CREATEROLE can grant itself each predefined role. These would give it the server's files and
+     * catalogs. PostgreSQL refuses to drop them, but only tests for membership in them, so it works without their rows.
+     */
+    private static final String REMOVE_PRIVILEGED_ROLES = """
+            DELETE FROM pg_authid WHERE rolname IN
+              ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files', 'pg_read_all_data', 'pg_write_all_data')""";
+
+    /** Ends the memberships through which a role is an admin, also those that an admin has granted in SQL. */
+    private static final String REVOKE_ADMIN = """
+            DO $$ DECLARE m record; BEGIN
+              FOR m IN SELECT * FROM pg_auth_members WHERE member = current_setting('meridian.role')::regrole
+                  AND pg_has_role(roleid, 'meridian_owner', 'MEMBER') LOOP
+                EXECUTE format('REVOKE %s FROM %s%s CASCADE', m.roleid::regrole, m.member::regrole,
+                    CASE WHEN current_setting('server_version_num')::int >= 160000 THEN ' GRANTED BY ' || m.grantor::regrole END);
+              END LOOP;
+            END $$""";
+
+    /** The statements that each database needs, and so each template. */
+    static final List<String> SETUP_TEMPLATE = List.of(RESTRICT_FUNCTIONS, GRANT_NEW_OBJECTS, RESTRICT_DROP_OWNED);
+
     /** They override what users set. The node's own commits must not wait for the standbys that it has yet to set up. */
     private static final List<String> AGENT_SETTINGS = List.of(
             "search_path = pg_catalog",
@@ -112,32 +134,60 @@ public final class Roles {
         return "ALTER ROLE " + role + " PASSWORD '" + password.verifier() + "' VALID UNTIL 'infinity'";
     }
 
-    /** The statements that prepare a new server. */
+    /** Returns the statements that create the roles of a new server. */
     static List<String> setup(Database database) {
-        String name = SqlSession.identifier(database.name());
+        List<String> statements = new ArrayList<>();
+        Stream.concat(
+                        AGENT_SETTINGS.stream(),
+                        Stream.of("transaction_timeout = 0").filter(_ -> database.major() >= 17))
+                .forEach(setting -> statements.add("ALTER ROLE " + AGENT + " SET " + setting));
+        statements.addAll(List.of(
+                setAgentPassword(database.password()),
+                "CREATE ROLE " + READERS,
+                "CREATE ROLE " + WRITERS,
+                "CREATE ROLE " + OWNER + " REPLICATION CREATEDB CREATEROLE IN ROLE " + READERS + ", " + WRITERS
+                        + ", pg_signal_backend, pg_monitor, pg_checkpoint"));
+        if (database.major() < 16) {
+            statements.add(REMOVE_PRIVILEGED_ROLES);
+        }
+        return statements;
+    }
+
+    static List<String> setupFirstDatabase(String database, boolean tracksStatements) {
         return Stream.concat(
-                        Stream.concat(
-                                        AGENT_SETTINGS.stream(),
-                                        Stream.of("transaction_timeout = 0").filter(_ -> database.major() >= 17))
-                                .map(setting -> "ALTER ROLE " + AGENT + " SET " + setting),
                         Stream.of(
-                                setAgentPassword(database.password()),
-                                "CREATE ROLE " + READERS,
-                                "CREATE ROLE " + WRITERS,
-                                RESTRICT_FUNCTIONS,
-                                GRANT_NEW_OBJECTS,
-                                RESTRICT_DROP_OWNED,
-                                "CREATE ROLE " + OWNER + " REPLICATION IN ROLE " + READERS + ", " + WRITERS
-                                        + ", pg_signal_backend, pg_read_all_stats",
-                                "CREATE DATABASE " + name + " OWNER " + OWNER + " TEMPLATE postgres STRATEGY file_copy",
-                                "REVOKE TEMPORARY ON DATABASE postgres, " + name + " FROM PUBLIC",
-                                "GRANT TEMPORARY ON DATABASE " + name + " TO " + WRITERS))
+                                createDatabase(database) + " STRATEGY file_copy",
+                                "REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC",
+                                restrictTemporaryTables(database)),
+                        Stream.of("CREATE EXTENSION " + Parameters.STATEMENTS).filter(_ -> tracksStatements))
                 .toList();
+    }
+
+    public static String createDatabase(String name) {
+        return "CREATE DATABASE " + SqlSession.identifier(name) + " OWNER " + OWNER;
+    }
+
+    private static String restrictTemporaryTables(String database) {
+        return "REVOKE TEMPORARY ON DATABASE %1$s FROM PUBLIC; GRANT TEMPORARY ON DATABASE %1$s TO %2$s"
+                .formatted(SqlSession.identifier(database), WRITERS);
+    }
+
+    /** In a new database every role can create temporary tables, with which a reader could fill the disk. */
+    public void restrictNewDatabases() {
+        sql.values("SELECT datname FROM pg_database WHERE datacl IS NULL")
+                .forEach(name -> sql.rows(restrictTemporaryTables(name)));
+    }
+
+    /** Returns a value that changes when an admin drops, renames or disables the role of a user. */
+    public String fingerprint() {
+        return sql.value(
+                "SELECT sum(hashtext(concat(rolname, rolcanlogin, description))) FROM pg_authid JOIN pg_shdescription ON objoid = oid");
     }
 
     /** Whether the role has these rights on this server, which may be a standby. */
     public boolean has(Login login) {
         return sql.value("SELECT shobj_description(oid, 'pg_authid') FROM pg_authid WHERE " + hasPassword()
+                        + " AND rolcanlogin AND rolsuper = " + (login.rights() == Login.Rights.SUPERUSER)
                         + " AND rolname = " + SqlSession.literal(login.role()))
                 .equals(COMMENT + login.rights());
     }
@@ -156,22 +206,31 @@ public final class Roles {
                         "SET LOCAL lock_timeout = '200ms';" + setPassword(SqlSession.identifier(role), password)));
     }
 
-    /** A role that is no longer needed loses its rights. It is not dropped, since it may own objects. That of a deleted user is renamed, so that a new user of the name inherits nothing. */
+    /**
+     * A role that is no longer needed loses its rights. It is not dropped, since it may own objects. That of a deleted user is renamed, so
+     * that a new user of the name inherits nothing.
+     */
     public void reconcile(Access access, String database) {
-        List<Login> logins = Login.all(access, database);
-        Map<String, String> comments =
-                sql.rows("SELECT rolname, shobj_description(oid, 'pg_authid') FROM pg_roles").stream()
-                        .collect(Collectors.toMap(List::getFirst, List::getLast));
+        Map<String, Existing> roles = sql
+                .rows("SELECT rolname, oid, shobj_description(oid, 'pg_authid'), rolcanlogin, rolsuper FROM pg_roles")
+                .stream()
+                .collect(Collectors.toMap(
+                        List::getFirst,
+                        row -> new Existing(
+                                row.get(1),
+                                row.get(2),
+                                row.get(3).equals("t"),
+                                row.get(4).equals("t"))));
         Map<String, Login.Rights> wanted = new TreeMap<>();
-        comments.entrySet().stream()
-                .filter(each -> each.getValue().startsWith(COMMENT))
+        roles.entrySet().stream()
+                .filter(each -> each.getValue().comment.startsWith(COMMENT))
                 .forEach(each -> wanted.put(each.getKey(), Login.Rights.NONE));
-        logins.forEach(login -> wanted.put(login.role(), login.rights()));
+        Login.all(access, database).forEach(login -> wanted.put(login.role(), login.rights()));
         // A user can keep their own role locked with a prepared transaction, which must not delay the others.
         List<String> errors = new ArrayList<>();
         wanted.forEach((role, rights) -> {
             try {
-                reconcileRole(access, role, rights, comments);
+                reconcileRole(access, role, rights, Optional.ofNullable(roles.get(role)));
             } catch (PostgresException e) {
                 errors.add("role " + role + ": " + e.getMessage());
             }
@@ -181,17 +240,33 @@ public final class Roles {
         }
     }
 
-    private void reconcileRole(Access access, String role, Login.Rights rights, Map<String, String> comments) {
-        if (!(COMMENT + rights).equals(comments.get(role))) {
-            String name = SqlSession.identifier(role);
-            sql.rows((comments.containsKey(role) ? "" : "CREATE ROLE " + name + ";") + grant(name, rights));
+    private record Existing(String oid, String comment, boolean canLogIn, boolean isSuperuser) {
+        boolean has(Login.Rights rights) {
+            return comment.equals(COMMENT + rights)
+                    && canLogIn == (rights != Login.Rights.NONE)
+                    && isSuperuser == (rights == Login.Rights.SUPERUSER);
         }
-        if (rights == Login.Rights.NONE
+    }
+
+    private void reconcileRole(Access access, String role, Login.Rights rights, Optional<Existing> existing) {
+        String name = SqlSession.identifier(role);
+        String create = "CREATE ROLE " + name + ";" + grant(name, rights);
+        if (existing.isEmpty()) {
+            sql.rows(create);
+            return;
+        }
+        String retire =
+                grant(name, Login.Rights.NONE) + "; ALTER ROLE " + name + " RENAME TO " + DELETED + existing.get().oid;
+        if (rights == Login.Rights.SUPERUSER && !existing.get().isSuperuser) {
+            // An admin may be a member of the old role, or have given it a function that runs with its rights.
+            sql.rows(retire + ";" + create);
+        } else if (rights == Login.Rights.NONE
                 && access.user(role).isEmpty()
                 && !role.equals(Login.OPEN.role())
-                && !role.startsWith(DELETED)) {
-            sql.rows("ALTER ROLE " + SqlSession.identifier(role) + " RENAME TO " + DELETED
-                    + sql.value("SELECT oid FROM pg_roles WHERE rolname = " + SqlSession.literal(role)));
+                && !role.startsWith("meridian_")) {
+            sql.rows(retire);
+        } else if (!existing.get().has(rights)) {
+            sql.rows(grant(name, rights));
         }
     }
 
@@ -206,7 +281,7 @@ public final class Roles {
                     // All admins create their objects as the owner, so that each can alter them.
                     case ADMIN ->
                         "GRANT " + OWNER + " TO " + role + ";" + alter + " SET role = " + OWNER + ";" + alter
-                                + " REPLICATION";
+                                + " REPLICATION CREATEDB CREATEROLE";
                     case SUPERUSER -> alter + " SUPERUSER";
                 };
         return String.join(
@@ -216,7 +291,9 @@ public final class Roles {
                 alter + " LOGIN NOSUPERUSER NOREPLICATION NOCREATEROLE NOCREATEDB NOBYPASSRLS",
                 alter + " RESET role",
                 setPassword(role, password),
-                "REVOKE " + OWNER + ", " + READERS + ", " + WRITERS + " FROM " + role,
+                "SET LOCAL meridian.role = " + SqlSession.literal(role),
+                REVOKE_ADMIN,
+                "REVOKE " + READERS + ", " + WRITERS + " FROM " + role,
                 granted,
                 "COMMENT ON ROLE " + role + " IS " + SqlSession.literal(COMMENT + rights));
     }

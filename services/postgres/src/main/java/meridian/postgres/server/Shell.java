@@ -27,7 +27,7 @@ public final class Shell {
     /** The folder as the scripts see it, in {@code $HOME}. The user has no access to its parents, so it inherits a descriptor. */
     static final String HOME = "/proc/self/fd/9";
 
-    static final String PATH = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
+    public static final String PATH = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
 
     private static final String WRAPPER = """
             exec 9<"$1"; shift
@@ -36,7 +36,7 @@ public final class Shell {
             """;
 
     /** Only root can change the user. */
-    private static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
+    public static final boolean IS_ROOT = "root".equals(System.getProperty("user.name"));
 
     private static final int ERROR_LINES = 3;
 

@@ -3,15 +3,16 @@ package meridian.postgres.server;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,28 +22,22 @@ import java.util.stream.Stream;
 import meridian.postgres.catalog.Password;
 import org.jspecify.annotations.Nullable;
 
-/** The node's own connection to a server's Unix domain socket, as a superuser. It connects when it has to. */
+/** The node's own connection to a server or to PgBouncer. It connects when it has to. */
 public final class SqlSession implements AutoCloseable {
     private static final int MESSAGE_BYTES_MAX = 1 << 20;
 
-    private final Path socket;
+    private final SocketAddress socket;
     private final Password password;
     private final Map<String, String> parameters;
     private final Duration timeout;
     private volatile @Nullable SocketChannel channel;
 
-    SqlSession(Path socket, Password password, String database, boolean replication, Duration timeout) {
+    /** @param startup the parameters of the startup message; the user is by default the node's own */
+    public SqlSession(SocketAddress socket, Password password, Map<String, String> startup, Duration timeout) {
         this.password = password;
         this.socket = socket;
-        this.parameters = Map.of(
-                "user",
-                Roles.AGENT,
-                "database",
-                database,
-                "replication",
-                Boolean.toString(replication),
-                "client_encoding",
-                "UTF8");
+        this.parameters = new HashMap<>(Map.of("user", Roles.AGENT, "client_encoding", "UTF8"));
+        parameters.putAll(startup);
         this.timeout = timeout;
     }
 
@@ -59,12 +54,16 @@ public final class SqlSession implements AutoCloseable {
         CompletableFuture<Boolean> timedOut =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(), TimeUnit.MILLISECONDS);
         try {
-            SocketChannel open =
-                    channel == null || !channel.isOpen() ? SocketChannel.open(StandardProtocolFamily.UNIX) : channel;
+            SocketChannel open = channel == null || !channel.isOpen()
+                    ? SocketChannel.open(
+                            socket instanceof UnixDomainSocketAddress
+                                    ? StandardProtocolFamily.UNIX
+                                    : StandardProtocolFamily.INET)
+                    : channel;
             channel = open;
             timedOut.thenRun(this::close);
             if (!open.isConnected()) {
-                open.connect(UnixDomainSocketAddress.of(socket));
+                open.connect(socket);
                 exchange(open, Messages.login(Messages.VERSION_3, parameters, password));
             }
             return exchange(open, Messages.query(sql));
@@ -90,7 +89,7 @@ public final class SqlSession implements AutoCloseable {
         return values(sql).stream().findFirst().orElse("");
     }
 
-    boolean holds(String condition) {
+    public boolean holds(String condition) {
         return value("SELECT " + condition).equals("t");
     }
 

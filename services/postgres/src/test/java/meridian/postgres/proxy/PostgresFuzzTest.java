@@ -46,7 +46,25 @@ class PostgresFuzzTest extends FuzzTarget {
         Backends backends = new Backends(node, _ -> {
             throw new AssertionError("A client without a valid password reached a server.");
         });
-        closing(new Frontend(node, config, catalog, backends)).update();
+        Frontend.Servers servers = new Frontend.Servers() {
+            @Override
+            public List<String> holders(List<String> names, String database) {
+                return List.of();
+            }
+
+            @Override
+            public void ensure(String server, String database) {
+                throw new AssertionError("A client created a database.");
+            }
+        };
+        closing(new Frontend(
+                        node,
+                        config,
+                        catalog,
+                        new Router(node, catalog, backends),
+                        new Pools(node, config, catalog),
+                        servers))
+                .update();
     }
 
     @Override
