@@ -21,14 +21,22 @@ from_conda_forge() {
   PATH=$PATH:$folder/bin
 }
 
-# install_databases: PostgreSQL and MariaDB from Debian. MariaDB is only unpacked, or it would start as a service.
+# install_databases: PostgreSQL, PgBouncer and MariaDB from Debian. MariaDB is only unpacked, or it would start as a service.
 install_databases() {
   local folder=$PWD/target/mariadb
   if [ ! -d "$folder" ]; then
     $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq postgresql liburing2 libaio1 libnuma1 >/dev/null
     (cd "$SCRATCH" && apt-get download -qq mariadb-server{,-core} mariadb-client-core && for each in mariadb*.deb; do dpkg -x "$each" "$folder"; done)
   fi
+  command -v /usr/sbin/pgbouncer >/dev/null || $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq pgbouncer >/dev/null
   PATH=$PATH:$folder/usr/sbin:$folder/usr/bin
+}
+
+# maven_with_packages FOLDER GOAL…: builds a project that depends on the Maven repository in $packages. What Maven has cached
+# from earlier packages has the same version, so it is deleted.
+maven_with_packages() {
+  rm -rf target/example-repository/io/meridian
+  ./mvnw -q -B -f "$1" -Dmeridian.repository="file://$packages/maven" -Dmaven.repo.local="$PWD/target/example-repository" "${@:2}"
 }
 
 # install_shop: what examples/shop needs. Nothing is left to do after `isolate`, which has no network.
@@ -44,7 +52,7 @@ build_packages() {
   packages=$PWD/target/nightly-packages
   ./meridian --version # builds what has changed
   [[ -s $packages/SHA256SUMS && -z $(find target/builds/current/stamp packaging ops client junit -name target -prune -o \
-    -type f -newer "$packages/SHA256SUMS" -print -quit) ]] || ./meridian package --workers "$packages"
+    -type f -newer "$packages/SHA256SUMS" -print -quit) ]] || ./meridian package --workers --postgres "$packages"
 }
 
 # refused PATTERN COMMAND…: the command must fail, and print the pattern.

@@ -1,6 +1,9 @@
 const { GetObjectCommand, PutObjectCommand, S3Client } = require("@aws-sdk/client-s3");
 const Redis = require("ioredis");
 const { Kafka } = require("kafkajs");
+const { reset } = require("meridian-test");
+
+beforeEach(reset);
 
 test("S3", async () => {
   const s3 = new S3Client();

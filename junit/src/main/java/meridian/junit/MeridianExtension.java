@@ -1,134 +1,98 @@
 package meridian.junit;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
-import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
+import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
+import org.junit.platform.commons.support.AnnotationSupport;
 
-/**
- * Runs {@code meridian dev} on free ports: for all tests of a class in a static field, else for each test.
- *
- * <pre>{@code
- * @RegisterExtension
- * static final MeridianExtension MERIDIAN = new MeridianExtension("--only", "kafka,s3", "--topic", "orders");
- * }</pre>
- *
- * <p>The executable is the system property {@code meridian.executable}, or {@code meridian} on the path.
- */
-public final class MeridianExtension
-        implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
-    private static final Pattern VARIABLE = Pattern.compile("([A-Z0-9_]+)='?(.*?)'?");
-    private static final String READY = "Meridian is ready.";
-    private static final int STOP_SECONDS_MAX = 60;
+/** Implements {@link MeridianTest}. The system properties are set only while a class with that annotation runs. */
+final class MeridianExtension
+        implements TestInstancePreConstructCallback,
+                BeforeAllCallback,
+                BeforeEachCallback,
+                AfterAllCallback,
+                ParameterResolver {
+    private static final Set<Class<?>> RUNNING = new HashSet<>();
+    private static final Properties REPLACED = new Properties();
+    private static @Nullable List<String> options;
 
-    private final List<String> options;
-    private final Map<String, String> variables = new LinkedHashMap<>();
-    private @Nullable Process process;
-    private String startedFor = "";
-
-    /** @param options of {@code meridian dev} */
-    public MeridianExtension(String... options) {
-        this.options = List.of(options);
+    private static MeridianTest annotation(ExtensionContext context) {
+        return context.getTestClass()
+                .flatMap(type -> AnnotationSupport.findAnnotation(type, MeridianTest.class))
+                .orElseGet(() -> annotation(context.getParent().orElseThrow()));
     }
 
-    /** Returns the variables of {@code meridian env}. */
-    public synchronized Map<String, String> variables() {
-        return Map.copyOf(variables);
-    }
-
-    public String etcdEndpoint() {
-        return variable("ETCDCTL_ENDPOINTS");
-    }
-
-    public String kafkaBootstrapServers() {
-        return variable("KAFKA_BOOTSTRAP_SERVERS");
-    }
-
-    public String redisUrl() {
-        return variable("REDIS_URL");
-    }
-
-    /** Returns the address of the S3 API. The access key and its secret are both {@code meridian}. */
-    public URI s3Endpoint() {
-        return URI.create(variable("AWS_ENDPOINT_URL"));
-    }
-
-    private String variable(String name) {
-        String value = variables().get(name);
-        if (value == null) {
-            throw new IllegalStateException(
-                    name + " is not set: Meridian is not running, or --only excludes the protocol");
+    private static synchronized MeridianNode node(ExtensionContext context) {
+        String[] wanted = annotation(context).options();
+        if (options != null && !options.equals(List.of(wanted))) {
+            throw new ExtensionConfigurationException(
+                    "All classes with @MeridianTest share one node, which runs with the options " + options
+                            + ". Give each class the same ones, or use MeridianNode.start.");
         }
-        return value;
+        options = List.of(wanted);
+        return MeridianNode.start(wanted);
+    }
+
+    private static synchronized void enter(ExtensionContext context) {
+        Map<String, String> properties = node(context).systemProperties();
+        if (RUNNING.isEmpty()) {
+            REPLACED.clear();
+            properties.forEach((name, value) ->
+                    Optional.ofNullable(System.setProperty(name, value)).ifPresent(old -> REPLACED.put(name, old)));
+        }
+        RUNNING.add(context.getRequiredTestClass());
+    }
+
+    private static synchronized void leave(ExtensionContext context) {
+        if (RUNNING.remove(context.getRequiredTestClass()) && RUNNING.isEmpty()) {
+            node(context).systemProperties().keySet().forEach(System::clearProperty);
+            System.getProperties().putAll(REPLACED);
+        }
+    }
+
+    /** With one instance for all tests of a class, Spring creates its context before {@link #beforeAll}. */
+    @Override
+    public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
+        enter(context);
     }
 
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException {
-        start(context);
+    public void beforeAll(ExtensionContext context) {
+        enter(context);
     }
 
     @Override
-    public void beforeEach(ExtensionContext context) throws IOException {
-        start(context);
+    public void beforeEach(ExtensionContext context) {
+        if (annotation(context).reset()) {
+            node(context).reset();
+        }
     }
 
     @Override
-    public void afterEach(ExtensionContext context) throws IOException, InterruptedException {
-        stop(context);
+    public void afterAll(ExtensionContext context) {
+        leave(context);
     }
 
     @Override
-    public void afterAll(ExtensionContext context) throws IOException, InterruptedException {
-        stop(context);
+    public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+        return parameter.getParameter().getType() == MeridianNode.class;
     }
 
-    private synchronized void start(ExtensionContext context) throws IOException {
-        if (process != null) {
-            return;
-        }
-        List<String> command = new ArrayList<>(List.of(
-                System.getProperty("meridian.executable", "meridian"), "dev", "--port", "0", "--output", "dotenv"));
-        command.addAll(options);
-        // The node stops with cat, which exits when its input is closed: also if this JVM is killed.
-        command.addAll(List.of("--", "cat"));
-        Process started = new ProcessBuilder(command).redirectErrorStream(true).start();
-        BufferedReader lines = started.inputReader(StandardCharsets.UTF_8);
-        StringBuilder output = new StringBuilder();
-        for (String line = lines.readLine(); !READY.equals(line); line = lines.readLine()) {
-            if (line == null) {
-                throw new IllegalStateException("meridian dev failed to start:\n" + output);
-            }
-            output.append(line).append('\n');
-            Matcher variable = VARIABLE.matcher(line);
-            if (variable.matches()) {
-                variables.put(variable.group(1), variable.group(2));
-            }
-        }
-        process = started;
-        startedFor = context.getUniqueId();
-    }
-
-    private synchronized void stop(ExtensionContext context) throws IOException, InterruptedException {
-        if (process != null && startedFor.equals(context.getUniqueId())) {
-            process.getOutputStream().close();
-            if (!process.waitFor(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-            process = null;
-            variables.clear();
-        }
+    @Override
+    public MeridianNode resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        return node(context);
     }
 }

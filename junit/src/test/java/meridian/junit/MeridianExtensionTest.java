@@ -1,8 +1,5 @@
 package meridian.junit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,13 +7,16 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("process")
 @Timeout(600)
+@MeridianTest(
+        options = {"--only", "etcd,s3", "--key", "color=blue"},
+        reset = true)
 class MeridianExtensionTest {
     static {
         System.setProperty(
@@ -24,39 +24,36 @@ class MeridianExtensionTest {
                 Path.of("..", "meridian").toAbsolutePath().toString());
     }
 
-    @RegisterExtension
-    static final MeridianExtension MERIDIAN = new MeridianExtension("--only", "etcd,s3", "--key", "color=blue");
-
-    private static String color(MeridianExtension meridian) throws IOException, InterruptedException {
-        HttpRequest range = HttpRequest.newBuilder(URI.create(meridian.etcdEndpoint() + "/v3/kv/range"))
+    private static String etcd(MeridianNode node, String call, String json) throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(node.etcdEndpoint() + "/v3/kv/" + call))
                 .version(HttpClient.Version.HTTP_1_1)
-                .POST(HttpRequest.BodyPublishers.ofString("{\"key\": \"Y29sb3I=\"}"))
+                .POST(HttpRequest.BodyPublishers.ofString(json))
                 .build();
         return HttpClient.newHttpClient()
-                .send(range, HttpResponse.BodyHandlers.ofString())
+                .send(request, HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 
-    @Test
-    void the_first_request_finds_the_initial_data() throws Exception {
-        assertThat(color(MERIDIAN)).contains("\"Ymx1ZQ==\"");
-        assertThat(MERIDIAN.s3Endpoint()).hasHost("127.0.0.1");
+    @RepeatedTest(2)
+    void each_test_finds_the_initial_data(MeridianNode node) throws Exception {
+        assertThat(etcd(node, "range", "{\"key\": \"Y29sb3I=\"}")).contains("\"Ymx1ZQ==\"");
+
+        assertThat(etcd(node, "put", "{\"key\": \"Y29sb3I=\", \"value\": \"cmVk\"}"))
+                .contains("revision");
     }
 
     @Test
-    void an_excluded_protocol_has_no_address() {
-        assertThatThrownBy(MERIDIAN::redisUrl).hasMessageContaining("REDIS_URL is not set");
+    void an_excluded_protocol_has_no_address(MeridianNode node) {
+        assertThatThrownBy(node::redisUrl).hasMessageContaining("REDIS_URL is not set");
     }
 
     @Nested
-    class InAnInstanceField {
-        @RegisterExtension
-        final MeridianExtension own = new MeridianExtension("--only", "etcd");
-
+    class AnotherClass {
         @Test
-        void a_test_has_a_node_of_its_own() throws Exception {
-            assertThat(color(own)).doesNotContain("kvs");
-            assertThat(color(MERIDIAN)).contains("kvs");
+        void it_shares_the_node_and_its_properties(MeridianNode node) {
+            assertThat(node).isSameAs(MeridianNode.start("--only", "etcd,s3", "--key", "color=blue"));
+            assertThat(System.getProperty("spring.cloud.aws.s3.endpoint"))
+                    .isEqualTo(node.s3Endpoint().toString());
         }
     }
 }

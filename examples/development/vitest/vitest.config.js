@@ -1,0 +1,1 @@
+export default { test: { globalSetup: "meridian-test/vitest.mjs", testTimeout: 30000 } };

@@ -1,0 +1,3 @@
+module.exports = async () => {
+  globalThis.stopMeridian = await require("./index.js").start();
+};

@@ -1,0 +1,3 @@
+import meridian from "./index.js";
+
+export default () => meridian.start();
