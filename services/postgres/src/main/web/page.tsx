@@ -50,7 +50,7 @@ const SESSIONS: Column<Session>[] = [
   { title: "Client", cell: (row) => [row.client, row.application].filter(Boolean).join(", ") },
   { title: "State", cell: (row) => row.state },
   { title: "For", class: "n", cell: (row) => milliseconds(row.millis) },
-  { title: "Query", cell: (row) => <code>{row.query}</code> },
+  { title: "Query", class: "wrap", cell: (row) => <code>{row.query}</code> },
 ];
 const LOCKS: Column<Lock>[] = [
   { title: "Process", class: "name", cell: (row) => `${row.pid} on ${row.node}` },
@@ -59,7 +59,7 @@ const LOCKS: Column<Lock>[] = [
   { title: "State", cell: (row) => (row.waitsFor ? `waits for ${row.waitsFor}` : "granted") },
 ];
 const STATEMENTS: Column<Statement>[] = [
-  { title: "Statement", cell: (row) => <code>{row.query}</code> },
+  { title: "Statement", class: "wrap", cell: (row) => <code>{row.query}</code> },
   { title: "Node", cell: (row) => row.node },
   { title: "Calls", class: "n", cell: (row) => count(row.calls) },
   { title: "Mean", class: "n", cell: (row) => milliseconds(row.meanMillis) },

@@ -311,7 +311,9 @@ final class RemoteOptions implements Remote {
         if (local.isEmpty() && !cluster.isNamed()) {
             return List.of(parse(installation.endpoint()));
         }
-        List<Address> running = local.running().stream().map(LocalNode::client).toList();
+        List<Address> running = local.running().stream()
+                .map(node -> node.client().connectable())
+                .toList();
         if (running.isEmpty()) {
             // A listener on the default port belongs to another cluster and must not receive this request.
             throw new Failure("No node runs in " + local.folder() + ". Start it: ./meridian up" + cluster.asArguments()

@@ -77,11 +77,17 @@ class EnvTest {
                 .with(ClusterCommands.REQUIRED)
                 .with(new CacheComponent())
                 .start()) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            commands.enableAccessControl();
+            String token = commands.done("token create --user anna").strip();
+            terminal.set("MERIDIAN_TOKEN", token);
+
             terminal.execute(
                     elsewhere, "env", "--output", "spring", "--endpoints", "127.0.0.1:" + cluster.port(0, "client"));
 
             assertThat(terminal.out().lines())
-                    .containsExactly("spring.data.redis.url=redis://127.0.0.1:" + cluster.port(0, "cache"));
+                    .containsExactly(
+                            "spring.data.redis.url=redis://anna:" + token + "@127.0.0.1:" + cluster.port(0, "cache"));
         }
     }
 

@@ -163,9 +163,17 @@ final class FileDisk implements Disk {
 
     @Override
     public void hide(Path path) {
+        permit(path, Files.isDirectory(path) ? "rwx------" : "rw-------");
+    }
+
+    @Override
+    public void share(Path file) {
+        permit(file, "rw-r--r--");
+    }
+
+    private void permit(Path path, String permissions) {
         if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
-            String owners = Files.isDirectory(path) ? "rwx------" : "rw-------";
-            requesting(() -> Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(owners)));
+            requesting(() -> Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions)));
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.component.ClientProtocol;
 import meridian.component.NodeContext;
+import meridian.component.Topics;
 
 /** How Kafka clients find the brokers. It uses no class of Kafka, which a package may lack. */
 final class KafkaProtocol implements ClientProtocol {
@@ -104,6 +105,7 @@ final class KafkaProtocol implements ClientProtocol {
 
     @Override
     public void reset(NodeContext node) throws InterruptedException {
+        node.services().use(Topics.class).abortTransactions(_ -> true);
         node.services().use(DevTopics.class).empty();
     }
 }

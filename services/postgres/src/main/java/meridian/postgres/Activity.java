@@ -29,7 +29,8 @@ public record Activity(List<Session> sessions, List<Lock> locks, List<Statement>
 
     private static final String STATEMENTS = """
             SELECT left(query, 500), calls, mean_exec_time, total_exec_time FROM public.pg_stat_statements
-            WHERE userid <> '%s'::regrole ORDER BY mean_exec_time DESC LIMIT 20""".formatted(Roles.AGENT);
+            WHERE userid <> '%s'::regrole AND query !~ 'pg_event_trigger_ddl_commands'
+            ORDER BY mean_exec_time DESC LIMIT 20""".formatted(Roles.AGENT);
 
     /**
      * @param client its address; empty if its node does not respond

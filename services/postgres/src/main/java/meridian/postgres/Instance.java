@@ -145,7 +145,7 @@ final class Instance implements AutoCloseable {
         return new InstanceStatus(
                 last.report,
                 last.activity,
-                error,
+                error.isEmpty() ? maintenance.damage() : error,
                 maintenance.error(),
                 starts.get(),
                 lag().map(Duration::toMillis).orElse(null),

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Ticker;
 import meridian.cluster.Job;
+import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.backup.Backups;
@@ -47,6 +48,7 @@ final class Maintenance implements AutoCloseable {
 
     private final List<Job> jobs;
     private final Map<String, String> errors = new ConcurrentSkipListMap<>();
+    private volatile List<String> missing = List.of();
     private List<?> reconciled = List.of();
     private OptionalLong backupFailed = OptionalLong.empty();
 
@@ -80,6 +82,14 @@ final class Maintenance implements AutoCloseable {
         return String.join("; ", errors.values());
     }
 
+    /** Returns what keeps clients from using a primary that runs; empty if nothing does. */
+    String damage() {
+        List<String> names = missing;
+        return names.isEmpty() || report.get().role() != Report.Role.PRIMARY
+                ? ""
+                : Formats.list(names) + " was dropped or renamed in SQL";
+    }
+
     Duration archiveDelay() {
         return archiver.delay();
     }
@@ -94,6 +104,7 @@ final class Maintenance implements AutoCloseable {
             Roles roles = new Roles(passwords, data.password());
             roles.restorePasswords();
             fingerprint = roles.fingerprint();
+            missing = roles.missing(database.name());
         } catch (PostgresException e) {
             // A user has locked a role, or the server is restarting. Logins that are affected say so.
             LOG.debug("Failed to check the passwords of database {}; retrying", first.name(), e);

@@ -82,11 +82,21 @@ record Provisioning(Instances host) implements Frontend.Servers {
             add(new SqlApi.Create(server, null, null), null, usual(), null);
         }
         Refusal.unless(
-                Poll.until(Duration.ofMinutes(1), () -> health(server).commits()),
+                Poll.until(Duration.ofMinutes(1), () -> hasStarted(health(server))),
                 "Database \"" + server + "\" did not start: see meridian sql show.");
         Refusal.unless(
                 host.peers().ensure(host.catalog().require(server), database),
                 "Its server has failed: see meridian sql logs " + server + ".");
+    }
+
+    private static boolean hasStarted(Health health) {
+        health.statuses()
+                .values()
+                .forEach(status -> Refusal.unless(
+                        status.error().isEmpty()
+                                || !health.database().topology().isNew(),
+                        status.error()));
+        return health.commits();
     }
 
     Health health(String name) {

@@ -16,16 +16,22 @@ final class Truncation {
     /** The sequences go on, since a running application may have reserved their values. */
     private static final String TRUNCATE = """
             SET search_path = pg_catalog; SET lock_timeout = '5s'; SET synchronous_commit = off;
-            DO $$ BEGIN EXECUTE coalesce((
+            SET session_replication_role = replica;
+            DO $$ DECLARE view regclass; BEGIN EXECUTE coalesce((
               SELECT 'TRUNCATE ' || string_agg(oid::regclass::text, ', ') || ' CASCADE' FROM pg_class
               WHERE relkind = 'r' AND relpersistence <> 't' AND has_table_privilege(oid, 'TRUNCATE') AND pg_relation_size(oid) > 0
                 AND relname !~ '^(%s)$'
                 AND oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_class'::regclass AND deptype = 'e')), '');
+              PERFORM lo_unlink(oid) FROM pg_largeobject_metadata WHERE pg_has_role(lomowner, 'USAGE');
+              RESET search_path;
+              FOR view IN SELECT oid FROM pg_class WHERE relkind = 'm' AND relispopulated AND pg_has_role(relowner, 'USAGE') ORDER BY oid LOOP
+                EXECUTE 'REFRESH MATERIALIZED VIEW ' || view;
+              END LOOP;
             END $$""".formatted(KEPT);
 
     private Truncation() {}
 
-    /** It runs as an admin instead of a superuser, because it fires the tables' triggers. */
+    /** It runs as an admin instead of a superuser, because views and some triggers run the admins' code. */
     static void run(DataDirectory data) {
         try (SqlSession agent = data.session("postgres", Server.QUERY_TIMEOUT)) {
             for (String name : agent.values(

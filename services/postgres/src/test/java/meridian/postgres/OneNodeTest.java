@@ -375,6 +375,32 @@ class OneNodeTest {
     }
 
     @Test
+    void a_superuser_is_not_led_into_a_server_by_a_name_that_its_admin_has_taken() {
+        grant("admin");
+        as("anna", "CREATE DATABASE payroll");
+        commands.done("sql create second --user root");
+
+        assertThatThrownBy(() -> Databases.query(shop.port(0), "payroll", "root", ""))
+                .hasMessageContaining("connect to shop.payroll");
+        assertThat(Databases.query(shop.port(0), "shop.payroll", "root", "SHOW cluster_name"))
+                .isEqualTo("shop");
+        commands.done("sql delete second --yes --user root");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ROLE meridian_reader, role", "DATABASE shop, database"})
+    void the_status_names_what_was_renamed_although_the_node_needs_it(String object, String kind) {
+        String name = object.split(" ", 2)[1];
+        Databases.query(shop.port(0), "shop.postgres", "root", "ALTER " + object + " RENAME TO gone");
+        try {
+            commands.until("sql list --user root", "degraded: n1: " + kind + " " + name + " was dropped or renamed");
+        } finally {
+            Databases.query(shop.port(0), "shop.postgres", "root", "ALTER " + kind + " gone RENAME TO " + name);
+        }
+        commands.until("sql list --user root", "shop .* ready");
+    }
+
+    @Test
     void only_admins_see_the_statements() {
         as("root", "SELECT pg_sleep(0.3) AS confidential");
 

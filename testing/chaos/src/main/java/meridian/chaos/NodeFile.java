@@ -12,7 +12,6 @@ import meridian.chaos.load.WorkloadKind;
 import meridian.component.Component;
 import meridian.component.PortSpec;
 import meridian.main.Components;
-import meridian.postgres.catalog.PostgresConfig;
 import meridian.zookeeper.ZooKeeperConfig;
 
 /** The configuration files of a cluster's nodes. */
@@ -95,9 +94,8 @@ final class NodeFile {
     private static void secure(ObjectNode tls, Path folder, NodeLayout place, PortSpec port) {
         tls.put("certificate", folder.resolve(place.id() + ".crt").toString())
                 .put("key", folder.resolve(place.id() + ".key").toString());
-        // Without access control only a certificate admits their clients on another machine.
-        if (port.clientCertificates()
-                || List.of(PostgresConfig.PORTS, ZooKeeperConfig.PORTS).contains(port)) {
+        // Without access control only a certificate admits its clients on another machine.
+        if (port.clientCertificates() || port.equals(ZooKeeperConfig.PORTS)) {
             tls.put("authorities", folder.resolve("clients-authority.crt").toString());
         }
     }

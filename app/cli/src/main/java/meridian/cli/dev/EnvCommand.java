@@ -17,6 +17,7 @@ import meridian.command.Remote;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.NodeReport;
+import meridian.component.api.Api;
 import meridian.component.api.TokenApi;
 import meridian.node.application.ApplicationApi;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "With --user it creates one API token, which all protocols accept.",
-            "A token in MERIDIAN_TOKEN is used instead.",
+            "Without it, a token in MERIDIAN_TOKEN is printed for each protocol.",
             "",
             "Examples:",
             "  eval \"$(meridian env)\"",
@@ -115,10 +116,9 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
 
     private Optional<ClientProtocol.Login> login() {
         Optional<String> token = context.passwords().token();
-        if (token.isPresent() && remote.user().isEmpty()) {
-            throw new Failure("Name the user of " + PasswordSource.TOKEN + " with --user NAME.");
-        }
-        return remote.user().map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user))));
+        return remote.user()
+                .or(() -> token.map(_ -> remote.with(Api.CURRENT_USER::send)).filter(user -> !user.isEmpty()))
+                .map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user))));
     }
 
     private Optional<ClientProtocol.Login> loginOf(String name) {

@@ -2,9 +2,7 @@ package meridian.autoscale.process;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
@@ -52,10 +50,8 @@ record TrustFiles(Path folder) {
                     files.keyStore(),
                     stored.toByteArray());
             disk.replace(contents);
-            for (Path file : contents.keySet()) {
-                // The instance may run as another user.
-                Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
-            }
+            // The instance may run as another user.
+            contents.keySet().forEach(disk::share);
             return files;
         } catch (GeneralSecurityException | IOException e) {
             throw new Refusal("failed to write the CA certificates for the instance: " + e.getMessage());

@@ -26,7 +26,7 @@ public record PostgresConfig(
         Duration restartTimeout,
         List<Integer> outboundPorts,
         boolean createOnConnect) {
-    public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, false);
+    public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, true);
 
     public static PostgresConfig read(Fields fields) {
         return new PostgresConfig(

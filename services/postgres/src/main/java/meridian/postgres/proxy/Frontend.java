@@ -138,7 +138,25 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
                 "\"" + name + "\" is ambiguous: connect to "
                         + Formats.either(
                                 found.stream().map(Destination::toString).toList()));
-        return found.getFirst();
+        return checked(hello, caller, name, found.getFirst());
+    }
+
+    private Destination checked(Handshake.Hello hello, Caller caller, String name, Destination found) {
+        Login.Rights rights = logins.current(hello, caller, found.server()).rights();
+        // The admin of any server can create a database with the name that a superuser is going to use.
+        SqlState.UNKNOWN_DATABASE.unless(
+                rights != Login.Rights.SUPERUSER
+                        || name.equals(found.toString())
+                        || permitted(hello, caller, Login.Rights.READ).size() == 1,
+                "a superuser has to name the server too: connect to " + found);
+        if (config.createOnConnect()
+                && rights.compareTo(Login.Rights.ADMIN) >= 0
+                && found.database().equals(found.server())
+                && servers.holders(List.of(found.server()), found.database()).isEmpty()) {
+            // It was dropped in SQL, or its server is still starting.
+            ensure(hello, found);
+        }
+        return found;
     }
 
     private List<Destination> candidates(Handshake.Hello hello, Caller caller, String name) {
@@ -165,13 +183,17 @@ public final class Frontend implements Handshake.Acceptor, AutoCloseable {
         SqlState.INSUFFICIENT_PRIVILEGE.unless(
                 logins.authorize(hello, caller, server).rights().compareTo(Login.Rights.ADMIN) >= 0,
                 "permission denied to create database \"" + name + "\"");
+        return ensure(hello, new Destination(server, name));
+    }
+
+    private Destination ensure(Handshake.Hello hello, Destination wanted) {
         hello.client().slot().requested();
         try {
-            servers.ensure(server, name);
+            servers.ensure(wanted.server(), wanted.database());
+            return wanted;
         } catch (Refusal e) {
-            throw SqlState.UNKNOWN_DATABASE.because("failed to create database \"" + name + "\": " + e.getMessage());
+            throw SqlState.UNKNOWN_DATABASE.because("failed to create database \"" + wanted + "\": " + e.getMessage());
         }
-        return new Destination(server, name);
     }
 
     @Override

@@ -63,31 +63,6 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
     private static final String USER = "pooled";
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** It has no Unix socket, on which PgBouncer would admit every process of its own system user as an administrator. */
-    private static final String SETTINGS = """
-            [databases]
-            * = host=127.0.0.1 port=%d
-            [pgbouncer]
-            listen_addr = 127.0.0.1
-            listen_port = %d
-            unix_socket_dir =
-            max_client_conn = %d
-            default_pool_size = %d
-            max_user_connections = %<d
-            admin_users = %s
-            auth_type = plain
-            auth_file = users
-            pool_mode = transaction
-            ignore_startup_parameters = extra_float_digits
-            server_tls_sslmode = disable
-            server_connect_timeout = 30
-            server_login_retry = 1
-            server_idle_timeout = 60
-            log_connections = 0
-            log_disconnections = 0
-            log_stats = 0
-            """;
-
     /** Takes a folder, the program and the settings. The users come from standard input, since others can read arguments. */
     private static final String START =
             "cd \"$1\"; cat >users; printf %s \"$3\" >pgbouncer.ini; exec \"$2\" pgbouncer.ini";
@@ -157,7 +132,34 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
                 "sh",
                 sandbox.homeOf(systemUser()).toString(),
                 program.toString(),
-                SETTINGS.formatted(target, port, config.connectionsMax(), size, Roles.AGENT));
+                settings(target));
+    }
+
+    /** Returns its configuration, which has no Unix socket, on which PgBouncer would admit every process of its own system user as an administrator. */
+    private String settings(int upstreamPort) {
+        return """
+                [databases]
+                * = host=127.0.0.1 port=%d
+                [pgbouncer]
+                listen_addr = 127.0.0.1
+                listen_port = %d
+                unix_socket_dir =
+                max_client_conn = %d
+                default_pool_size = %d
+                max_user_connections = %<d
+                admin_users = %s
+                auth_type = plain
+                auth_file = users
+                pool_mode = transaction
+                ignore_startup_parameters = extra_float_digits
+                server_tls_sslmode = disable
+                server_connect_timeout = 30
+                server_login_retry = 1
+                server_idle_timeout = 60
+                log_connections = 0
+                log_disconnections = 0
+                log_stats = 0
+                """.formatted(upstreamPort, port, config.connectionsMax(), size, Roles.AGENT);
     }
 
     private static int freePort() {

@@ -36,6 +36,8 @@ public final class DataDirectory implements AutoCloseable {
     /** The node relays this socket to the primary. */
     static final String UPSTREAM = LOCAL + " port=1";
 
+    private static final String SINGLE_USER =
+            "postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0";
     private static final Rpc.Codec<Identity> JSON = Rpc.Codec.json(Identity.class);
 
     /** Leaves room for the socket's name within the kernel's limit. */
@@ -166,24 +168,26 @@ public final class DataDirectory implements AutoCloseable {
         shell.run(
                 "rm -rf $PGDATA; exec initdb --username $PGUSER --auth reject --encoding UTF8 --locale C.UTF-8 --data-checksums --no-sync");
         configure(Parameters.of(database));
-        runSingleUser("postgres", Roles.setup(database));
-        // An admin can copy each of these to a new database.
-        List.of("postgres", "template1", "template0").forEach(each -> runSingleUser(each, Roles.SETUP_TEMPLATE));
-        runSingleUser("postgres", Roles.setupFirstDatabase(database.name(), tracksStatements));
-        shell.run("exec initdb --sync-only");
+        // One script, since each sandbox takes a moment to start. The password is on standard input, which others
+        // cannot read.
+        shell.pipe(
+                process -> write(process, script(Roles.setup(database, tracksStatements))),
+                "single() { " + SINGLE_USER + " -c fsync=off $1 >/dev/null; }\n" + """
+                single postgres
+                printf %s "$1" | single template0
+                printf %s "$1$2" | single template1
+                exec initdb --sync-only""",
+                script(Roles.SETUP_TEMPLATE),
+                script(Roles.setupFirstDatabase(database.name())));
     }
 
     /** Also performs crash recovery, and records the parameters that standbys need. */
     public void runSingleUser(List<String> statements) {
-        runSingleUser("postgres", statements);
+        shell.pipe(process -> write(process, script(statements)), "exec " + SINGLE_USER + " postgres >/dev/null");
     }
 
-    private void runSingleUser(String database, List<String> statements) {
-        shell.pipe(
-                process -> write(
-                        process, statements.stream().map(each -> each + ";\n\n").collect(Collectors.joining())),
-                "exec postgres --single -j -c exit_on_error=on -c synchronous_commit=local -c default_transaction_read_only=off -c statement_timeout=0 $1 >/dev/null",
-                database);
+    private static String script(List<String> statements) {
+        return statements.stream().map(each -> each + ";\n\n").collect(Collectors.joining());
     }
 
     private static boolean write(Process process, String input) throws IOException {

@@ -99,7 +99,7 @@ public final class Roles {
               END LOOP;
             END $$""";
 
-    /** The statements that each database needs, and so each template. */
+    /** The statements that each database needs. They run in both templates, since an admin can copy either. */
     static final List<String> SETUP_TEMPLATE = List.of(RESTRICT_FUNCTIONS, GRANT_NEW_OBJECTS, RESTRICT_DROP_OWNED);
 
     /** They override what users set. The node's own commits must not wait for the standbys that it has yet to set up. */
@@ -134,8 +134,8 @@ public final class Roles {
         return "ALTER ROLE " + role + " PASSWORD '" + password.verifier() + "' VALID UNTIL 'infinity'";
     }
 
-    /** Returns the statements that create the roles of a new server. */
-    static List<String> setup(Database database) {
+    /** Returns the statements that create the roles of a new server, and prepare its database {@code postgres}. */
+    static List<String> setup(Database database, boolean tracksStatements) {
         List<String> statements = new ArrayList<>();
         Stream.concat(
                         AGENT_SETTINGS.stream(),
@@ -146,21 +146,21 @@ public final class Roles {
                 "CREATE ROLE " + READERS,
                 "CREATE ROLE " + WRITERS,
                 "CREATE ROLE " + OWNER + " REPLICATION CREATEDB CREATEROLE IN ROLE " + READERS + ", " + WRITERS
-                        + ", pg_signal_backend, pg_monitor, pg_checkpoint"));
+                        + ", pg_signal_backend, pg_monitor, pg_checkpoint",
+                "GRANT SET ON PARAMETER session_replication_role TO " + OWNER));
         if (database.major() < 16) {
             statements.add(REMOVE_PRIVILEGED_ROLES);
+        }
+        statements.addAll(SETUP_TEMPLATE);
+        statements.add("REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC");
+        if (tracksStatements) {
+            statements.add("CREATE EXTENSION " + Parameters.STATEMENTS);
         }
         return statements;
     }
 
-    static List<String> setupFirstDatabase(String database, boolean tracksStatements) {
-        return Stream.concat(
-                        Stream.of(
-                                createDatabase(database) + " STRATEGY file_copy",
-                                "REVOKE TEMPORARY ON DATABASE postgres FROM PUBLIC",
-                                restrictTemporaryTables(database)),
-                        Stream.of("CREATE EXTENSION " + Parameters.STATEMENTS).filter(_ -> tracksStatements))
-                .toList();
+    static List<String> setupFirstDatabase(String name) {
+        return List.of(createDatabase(name) + " STRATEGY file_copy", restrictTemporaryTables(name));
     }
 
     public static String createDatabase(String name) {
@@ -176,6 +176,15 @@ public final class Roles {
     public void restrictNewDatabases() {
         sql.values("SELECT datname FROM pg_database WHERE datacl IS NULL")
                 .forEach(name -> sql.rows(restrictTemporaryTables(name)));
+    }
+
+    /** Returns what an admin has dropped or renamed although the node needs it. */
+    public List<String> missing(String database) {
+        return sql.values(
+                "SELECT 'role ' || name FROM unnest('{%s, %s, %s}'::text[]) name WHERE to_regrole(name) IS NULL"
+                                .formatted(OWNER, READERS, WRITERS)
+                        + " UNION ALL SELECT 'database ' || name FROM unnest(ARRAY[" + SqlSession.literal(database)
+                        + "]) name WHERE name NOT IN (SELECT datname::text FROM pg_database)");
     }
 
     /** Returns a value that changes when an admin drops, renames or disables the role of a user. */
