@@ -30,9 +30,17 @@ final class SqlClient {
         void run(Connection connection) throws SQLException;
     }
 
-    SqlClient(Endpoint node, String synchronousCommit, TransactionHistory history, WorkloadContext stage) {
+    /** @param isPooled PgBouncer accepts no options, so the client then has the default of {@code synchronous_commit} */
+    SqlClient(
+            Endpoint node,
+            boolean isPooled,
+            String synchronousCommit,
+            TransactionHistory history,
+            WorkloadContext stage) {
+
         this.url = "jdbc:postgresql://" + node.port("postgres") + "/" + SqlWorkload.DATABASE
-                + "?user=chaos&socketTimeout=4&connectTimeout=2&options=-csynchronous_commit%3D" + synchronousCommit
+                + (isPooled ? ".pooler?prepareThreshold=0" : "?options=-csynchronous_commit%3D" + synchronousCommit)
+                + "&user=chaos&socketTimeout=4&connectTimeout=2"
                 + node.certificates()
                         .map(folder -> "&sslmode=verify-full&sslrootcert="
                                 + node.authority().orElseThrow() + "&sslcert=" + folder.resolve("client-root.crt")

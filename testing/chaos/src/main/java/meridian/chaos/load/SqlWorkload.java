@@ -14,7 +14,7 @@ import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
 import meridian.testkit.Await;
 
-/** Two {@link SqlClient}s on each node, in a database that is placed by default. */
+/** Two {@link SqlClient}s on each node, one of them pooled, in a database that is placed by default. */
 final class SqlWorkload implements Workload {
     static final String DATABASE = "chaos";
 
@@ -41,13 +41,17 @@ final class SqlWorkload implements Workload {
     public void start() {
         awaitReplicas();
         Await.until("the tables", READY_MAX, client(stage.endpoints().getFirst())::createTables);
-        Stream.concat(stage.endpoints().stream(), stage.endpoints().stream())
-                .map(this::client)
+        stage.endpoints().stream()
+                .flatMap(node -> Stream.of(client(node), pooledClient(node)))
                 .forEach(client -> threads.add(Thread.ofVirtual().start(() -> client.runUntil(() -> over))));
     }
 
     private SqlClient client(Endpoint node) {
-        return new SqlClient(node, synchronousCommit, history, stage);
+        return new SqlClient(node, false, synchronousCommit, history, stage);
+    }
+
+    private SqlClient pooledClient(Endpoint node) {
+        return new SqlClient(node, synchronousCommit.equals("on"), synchronousCommit, history, stage);
     }
 
     /** Also shows that each former primary has rejoined. */
@@ -78,7 +82,10 @@ final class SqlWorkload implements Workload {
         awaitReplicas();
         over = true;
         Threads.join(threads);
-        Await.until("the last read", READY_MAX, client(stage.endpoints().getFirst())::readAllLists);
+        Await.until(
+                "the last read, through PgBouncer",
+                READY_MAX,
+                pooledClient(stage.endpoints().getFirst())::readAllLists);
     }
 
     @Override
