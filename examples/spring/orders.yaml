@@ -1,4 +1,6 @@
 name: orders
+home: us
+survive: region
 
 databases: {orders: }
 topics: {purchases: }
@@ -10,6 +12,7 @@ scale:
     process:
       command: [java, -XX:TieredStopAtLevel=1, -Xmx256m, -jar, orders.jar]
       directory: /usr/local/share/orders
+      account: app-orders
       health: /actuator/health
       start-timeout: 3m
 role:
@@ -18,4 +21,5 @@ role:
     - readwrite cache orders:*
     - read group orders-*
     - readwrite service orders
+    - write check-target name:n* # Spring registers a health check of its host, here n1 to n3.
     - read registry-key config/*

@@ -1,4 +1,4 @@
-"""The application of the stage `production`: order.py NUMBER CERTIFICATE KEY, with the variables of `meridian env --app shop`.
+"""The application of the stage `production`: order.py NUMBER [CERTIFICATE KEY], with the variables of `meridian env --app shop`.
 
 It writes the order to every component through an ordinary client, and checks that each has the orders from 1 to NUMBER.
 """
@@ -17,12 +17,15 @@ import boto3
 import redis
 from kazoo.client import KazooClient
 
-ORDER, CERT, KEY = sys.argv[1:]
+ORDER = sys.argv[1]
+CERT, KEY = sys.argv[2:] or (None, None)
 EXPECTED = [str(number + 1) for number in range(int(ORDER))]
 CA = environ["ETCDCTL_CACERT"]
 LAUNCHER = environ["LAUNCHER"]
 TLS = ssl.create_default_context(cafile=CA)
-TLS.load_cert_chain(CERT, KEY)
+IDENTITY = ["--cert", CERT, "--key", KEY] if CERT else []
+if CERT:
+    TLS.load_cert_chain(CERT, KEY)
 
 
 def run(*words, given=""):
@@ -30,8 +33,8 @@ def run(*words, given=""):
 
 
 def etcdctl(port, *words):
-    return run("env", f"ETCDCTL_ENDPOINTS=https://127.0.0.1:{port}", f"ETCDCTL_CERT={CERT}", f"ETCDCTL_KEY={KEY}",
-               "etcdctl", "--dial-timeout=30s", "--command-timeout=30s", *words)
+    return run("env", f"ETCDCTL_ENDPOINTS=https://127.0.0.1:{port}", "etcdctl", *IDENTITY,
+               "--dial-timeout=30s", "--command-timeout=30s", *words)
 
 
 def shards():
@@ -46,7 +49,6 @@ def paxos():
 
 def kafka():
     settings = {name.removeprefix("KAFKA_").lower().replace("_", "."): value for name, value in environ.items() if name.startswith("KAFKA_")}
-    settings |= {"ssl.certificate.location": CERT, "ssl.key.location": KEY}
     kcat = ["kcat", "-E", "-m", "60", "-t", "orders", *(f"-X{name}={value}" for name, value in settings.items())]
     run(*kcat, "-P", "-Xenable.idempotence=true", given=f'{{"id":"{ORDER}"}}\n')
     return [json.loads(message)["id"] for message in run(*kcat, "-C", "-e", "-q")]
@@ -90,7 +92,7 @@ def zookeeper():
 
 def query():
     sql = "select id from 's3://invoices/*.json' join 'topic://orders' using (id)"
-    return run(LAUNCHER, "query", "--output", "csv", "--cacert", CA, "--cert", CERT, "--key", KEY, sql)[1:]
+    return run(LAUNCHER, "query", "--output", "csv", "--cacert", CA, *IDENTITY, sql)[1:]
 
 
 def pipeline():

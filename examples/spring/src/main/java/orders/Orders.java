@@ -55,7 +55,7 @@ public class Orders {
         return s3.objectExists("receipts", item) ? s3.download("receipts", item).getContentAsString(StandardCharsets.UTF_8) : "";
     }
 
-    /** The greeting is the key {@code config/orders/greeting} in Consul. */
+    /** The greeting is the key {@code config/orders/greeting} in the Consul datacenter of its region. */
     @GetMapping("/")
     public String greet() {
         return settings.getProperty("greeting", "hello") + " from " + discovery.getInstances("orders").size();
