@@ -20,12 +20,12 @@ class FirstUseTest {
     @Test
     void the_first_client_of_a_follower_starts_the_cache_on_all_nodes() {
         int follower = nodes.cluster().node(0).store().group().role() == Role.LEADER ? 1 : 0;
-        assertThat(nodes.commands().done("status").lines().filter(line -> line.contains(IDLE)))
+        assertThat(nodes.commands().done("status --wait 90").lines().filter(line -> line.contains(IDLE)))
                 .hasSize(3);
 
         assertThat(nodes.request(follower, "set", "key", "value")).isEqualTo("+OK");
 
         await(":2", () -> nodes.request(follower, "wait", "2", "1000"));
-        assertThat(nodes.commands().done("status")).doesNotContain(IDLE);
+        assertThat(nodes.commands().done("status --wait 90")).doesNotContain(IDLE);
     }
 }

@@ -74,9 +74,11 @@ final class EtcdProtocol implements ClientProtocol {
     public void reset(NodeContext node) {
         OpenSpaces spaces = node.services().use(OpenSpaces.class);
         for (String name : spaces.names(node.access().authorizer(Caller.ANONYMOUS))) {
-            spaces.find(name)
-                    .ifPresent(store -> node.state()
-                            .await(store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false)))));
+            spaces.find(name).ifPresent(store -> {
+                Reply<?> reply = store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false)))
+                        .join();
+                Refusal.unless(reply instanceof Reply.Done<?>, "Failed to delete the keys of " + name + ": " + reply);
+            });
         }
     }
 }

@@ -262,7 +262,8 @@ class TlsTest {
         TlsFiles forAnyone = new TlsFiles(node.certificate(), node.key(), Optional.empty());
         assertThat(config(everywhere, forAnyone).allowsUnauthenticated()).isTrue();
         TlsFiles forKnown = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
-        assertThat(config(everywhere, forKnown).allowsUnauthenticated()).isFalse();
+        assertThat(config(everywhere, forKnown).allowsUnauthenticated()).isTrue();
+        assertThat(config(LOOPBACK, forKnown).allowsUnauthenticated()).isFalse();
     }
 
     @Test

@@ -92,8 +92,8 @@ final class ManagedProcess implements Supervisor.Program {
         clientVariables = account().map(user -> agent.clientVariables.of(user, Path.of(temporary)));
         Map<String, String> variables = new HashMap<>(clientVariables.orElse(Map.of()));
         variables.put("PORT", Integer.toString(port));
-        // This is Spring Boot's name for it.
-        variables.put("SERVER_PORT", Integer.toString(port));
+        // This completes the settings for Spring Boot, which come with an account.
+        account().ifPresent(_ -> variables.put("SERVER_PORT", Integer.toString(port)));
         variables.put("HOST", agent.address(port).host());
         variables.put("TMPDIR", temporary);
         // A JVM ignores TMPDIR, and would fail to write to /tmp.
