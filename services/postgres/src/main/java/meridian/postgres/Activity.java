@@ -11,7 +11,7 @@ import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.Roles;
 import meridian.postgres.server.SqlSession;
 
-/** What the servers of a database are doing. Each list is limited, and begins with what matters most. */
+/** Lists the sessions, locks and slowest statements of a database. The lists are limited in length. */
 public record Activity(List<Session> sessions, List<Lock> locks, List<Statement> statements) {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
