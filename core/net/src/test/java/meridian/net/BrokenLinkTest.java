@@ -106,7 +106,7 @@ class BrokenLinkTest {
 
     @Test
     void an_idle_peer_times_out() throws IOException {
-        NettyTransport a = nodes.start("a");
+        NettyTransport a = nodes.start("a", Nodes.idleAfter(Duration.ofSeconds(2)));
         try (ServerSocket server = RawPeer.listen()) {
             a.meet(C, new Address("127.0.0.1", server.getLocalPort()));
             CompletableFuture<byte[]> call = a.call(C, URGENT, bytes(1), LONG);

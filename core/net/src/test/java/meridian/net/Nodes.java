@@ -60,7 +60,17 @@ final class Nodes implements AutoCloseable {
         return limits(64 << 20, 256 << 20, 16_384);
     }
 
+    /** Its idle timeout is long, since a {@link RawPeer} answers no pings, and its test may stall. */
     static LinkLimits limits(int messageBytesMax, long queuedBytesMax, int requestsInFlightMax) {
+        return limits(messageBytesMax, queuedBytesMax, requestsInFlightMax, LONG);
+    }
+
+    static LinkLimits idleAfter(Duration silence) {
+        return limits(1 << 20, 4 << 20, 1_000, silence);
+    }
+
+    private static LinkLimits limits(
+            int messageBytesMax, long queuedBytesMax, int requestsInFlightMax, Duration silence) {
         return new LinkLimits(
                 messageBytesMax,
                 queuedBytesMax,
@@ -72,7 +82,7 @@ final class Nodes implements AutoCloseable {
                 Duration.ofMillis(5),
                 Duration.ofMillis(50),
                 Duration.ofMillis(20),
-                Duration.ofSeconds(2));
+                silence);
     }
 
     static void introduce(NettyTransport one, NettyTransport other) {
