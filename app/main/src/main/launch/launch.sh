@@ -4,6 +4,9 @@
 # RocksDB asks a shell at each start which C library this is.
 [ -n "${ROCKSDB_MUSL_LIBC-}" ] || ls /lib/ld-musl-* >/dev/null 2>&1 || export ROCKSDB_MUSL_LIBC=false
 
+# Without a locale, Java would lose all but ASCII in the names of files and in the variables of child processes.
+[ -n "${LC_ALL-}${LC_CTYPE-}" ] || [ "${LANG:-C}" != C ] || export LC_CTYPE=C.UTF-8
+
 # A foreground node or a gateway replaces this process, so that it receives its parent's signals.
 settings=tool options=
 case " $* " in
