@@ -53,6 +53,7 @@
     <module>workers/query</module>
     <module>workers/pipeline</module>
     <module>services/autoscale</module>
+    <module>services/deploy</module>
     <module>services/messaging</module>
     <module>services/postgres</module>
     <module>services/zookeeper</module>
@@ -299,6 +300,11 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-autoscale</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-deploy</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

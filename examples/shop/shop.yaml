@@ -32,33 +32,39 @@ pipelines:
       regions: {from: by_region, key: [region], keys: {space: sales, prefix: region/}}
       customers: {from: by_customer, key: [customer], keys: {space: sales, prefix: customer/}}
 
-scale:
+services:
   web:
-    min: 1
-    max: 3
-    process: {command: [shop, web], account: app-shop}
-    signals:
-      rate: {service: web, target: 8}
+    build: .
+    before: [node, src/setup.js]   # creates the tables, and uploads the images
+    command: [node, src/web.js]
+    memory: 384MiB
+    instances:
+      max: 3
+      signals: {rate: {target: 8}}
   warehouse:
-    min: 1
-    max: 1
-    process: {command: [shop, warehouse], account: app-shop, health: none}
+    build: .
+    command: [node, src/warehouse.js]
+    memory: 384MiB
+    secrets: [INVOICE_KEY]
+    health: none
 
-gateway:
-  listeners:
-    shop: {address: "127.0.0.1:8080"}
+jobs:
+  report:
+    build: .
+    command: [node, src/report.js]
+    schedule: 0 6 * * *
+    timezone: Europe/Berlin
+
+gateway:                  # in place of the service's `route`, since the shop uses the CDN
   services:
-    web: {discover: {by: registry, name: web}}
+    shop-web: {discover: {by: registry, name: shop-web}}
   routes:
     - {match: {path: /assets/*}, rewrite: "/{rest}", files: {bucket: assets}, cache: true}
-    - {match: {path: /api/*}, service: web}
-    - {service: web, cache: true}
+    - {match: {path: /api/*}, service: shop-web}
+    - {service: shop-web, cache: true}
+  listeners:
+    shop: {address: "127.0.0.1:8080"}
 
 role:
   grants:
-    - admin database shop
     - read space:sales *
-    - read group warehouse
-    - read service web
-    - readwrite cache shop:*
-    - readwrite subject shop.*

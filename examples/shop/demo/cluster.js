@@ -1,5 +1,6 @@
 // Three simulated regions on this machine, with the shop.
 import { execFile } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 
@@ -12,23 +13,27 @@ export const BASE_PORT = 7400;
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 
+const MERIDIAN = process.env.MERIDIAN ?? path("../../../meridian");
+
 export const SHOP_FILE = path("../shop.yaml");
 
 export const roundTrip = (from, to) => ROUND_TRIPS[`${from}-${to}`] ?? ROUND_TRIPS[`${to}-${from}`] ?? 0;
 
-export async function run(program, args, env = process.env) {
-  return (await promisify(execFile)(program, args, { env, maxBuffer: 1 << 28, timeout: 300_000 })).stdout;
+export async function run(program, args, env = process.env, input = "") {
+  const result = promisify(execFile)(program, args, { env, maxBuffer: 1 << 28, timeout: 300_000 });
+  result.child.stdin.end(input);
+  return (await result).stdout;
 }
 
 export class Cluster {
   /** Leaves out the variables of `meridian env`, which are for another cluster. */
   constructor(folder) {
     const { HOME, JAVA_HOME, LANG, PATH } = process.env;
-    this.env = { HOME, JAVA_HOME, LANG, PATH: `${path("../bin")}:${PATH}`, MERIDIAN_DATA: folder };
+    this.env = { HOME, JAVA_HOME, LANG, PATH, MERIDIAN_DATA: folder };
   }
 
   meridian(...args) {
-    return run(process.env.MERIDIAN ?? path("../../../meridian"), args, this.env);
+    return run(MERIDIAN, args, this.env);
   }
 
   async start(...options) {
@@ -40,9 +45,8 @@ export class Cluster {
 
   async deploy(file = SHOP_FILE) {
     console.log("Applying shop.yaml.");
+    await run(MERIDIAN, ["secret", "set", "INVOICE_KEY", "--app", "shop"], this.env, randomUUID());
     process.stdout.write(await this.meridian("apply", file));
-    const variables = JSON.parse(await this.meridian("env", "--app", "shop", "--output", "json"));
-    process.stdout.write(await run("shop", ["setup"], { ...this.env, ...variables }));
 
     const chart = (name, column) =>
       this.meridian(

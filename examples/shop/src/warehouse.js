@@ -1,4 +1,5 @@
 // Quotes shipping, and gives each order an invoice and a row. A message can be delivered again, so both writes are idempotent.
+import { createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { kafka, messaging, postgres, s3 } from "./clients.js";
 import { euros } from "./page.js";
@@ -26,7 +27,8 @@ function invoiceOf({ id, lines, shipping, cents }) {
 }
 
 async function writeInvoice(id, text) {
-  await files.putObject({ Bucket: "invoices", Key: `${id}.txt`, Body: text, IfNoneMatch: "*" }).catch((error) => {
+  const Metadata = { signature: createHmac("sha256", process.env.INVOICE_KEY).update(text).digest("hex") };
+  await files.putObject({ Bucket: "invoices", Key: `${id}.txt`, Body: text, Metadata, IfNoneMatch: "*" }).catch((error) => {
     if (error.name !== "PreconditionFailed") throw error;
   });
 }
@@ -69,7 +71,7 @@ async function consumeUntilError() {
     files.listObjectsV2({ Bucket: "invoices", MaxKeys: 1 }),
   ]);
   const consumer = kafka().consumer({
-    groupId: "warehouse",
+    groupId: "shop-warehouse",
     sessionTimeout: 10_000,
     rebalanceTimeout: 15_000,
     metadataMaxAge: 10_000,

@@ -57,7 +57,7 @@ app.get("/api/health", async (request, response) => {
 });
 
 app.get("/api/region", async (request, response) => {
-  const healthy = await consul.health.service({ service: "web", passing: true });
+  const healthy = await consul.health.service({ service: "shop-web", passing: true });
   response.json({ region: process.env.REGION, instances: healthy.length });
 });
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { dirname } from "node:path";
 import { Cluster, REGIONS, SHOP_FILE } from "../demo/cluster.js";
 import { percentile, Shoppers } from "../demo/shoppers.js";
 import { check } from "./checker.js";
@@ -29,7 +30,7 @@ const eachRegion = (describe) =>
     .join(", ");
 
 async function killInstances() {
-  const pools = [await json("scale show web"), await json("scale show warehouse")].flatMap((target) => target.status.regions);
+  const pools = [await json("scale show shop.web"), await json("scale show shop.warehouse")].flatMap((target) => target.status.regions);
   const running = pools.flatMap((pool) => pool.live.instances).filter(({ pid }) => pid > 0);
   assert.notEqual(running.length, 0);
   running.forEach(({ pid }) => process.kill(pid, "SIGKILL"));
@@ -97,11 +98,11 @@ async function deploy() {
   for (const line of ["user add root", "user grant root root", "access on", "cert client app-shop"])
     await command(line)();
   const file = `${folder}.app`;
-  writeFileSync(
-    file,
-    readFileSync(SHOP_FILE, "utf8").replaceAll("process: {", `$& env: ${JSON.stringify(certificate)}, sandbox: {read: ${JSON.stringify(Object.values(certificate))}},`),
-  );
+  const keys = { build: dirname(SHOP_FILE), env: certificate, sandbox: { read: Object.values(certificate) } };
+  const lines = Object.entries(keys).map(([key, value]) => `${key}: ${JSON.stringify(value)}`);
+  writeFileSync(file, readFileSync(SHOP_FILE, "utf8").replaceAll("build: .", lines.join("\n    ")));
   await cluster.deploy(file);
+  assert.match(await command("app run shop report")(), /^0 orders/);
 }
 
 await deploy();

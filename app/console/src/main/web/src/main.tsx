@@ -6,11 +6,19 @@ import { Frame } from "./frame";
 import { followCluster } from "./live";
 import { Login } from "./login";
 import { get, session } from "./node";
-import { pages } from "./pages";
-import { place } from "./place";
+import { pages, pagesSeen } from "./pages";
+import { link, place } from "./place";
+
+/** An address without a fragment names no page, so the console chooses one. */
+async function openFirstPage(): Promise<void> {
+  for (const page of pagesSeen()) {
+    if (!location.hash && (await page.isFirst?.().catch(() => false)) && !location.hash) location.replace(link(page.name));
+  }
+}
 
 function Inside() {
   useEffect(followCluster, []);
+  useEffect(() => void openFirstPage(), []);
   const page = pages.find((each) => each.name === place.value.page) ?? pages[0];
   if (!page) return null;
   const View = page.view;

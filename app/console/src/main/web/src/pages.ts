@@ -16,6 +16,8 @@ export interface PageOf {
   view: ComponentType;
   /** The permission that the page requires; see {@link may}. */
   needs?: string;
+  /** Returns whether the console opens on this page, instead of the overview. */
+  isFirst?: () => Promise<boolean>;
   /** Its tabs: the URL's `show` parameter and the title. */
   tabs?: readonly (readonly [show: string, title: string])[];
 }

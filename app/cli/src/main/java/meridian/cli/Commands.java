@@ -23,7 +23,6 @@ import meridian.cli.local.Installation;
 import meridian.cli.local.RegionCommand;
 import meridian.cli.local.StatusCommand;
 import meridian.cli.local.UpCommand;
-import meridian.command.ApiCommand;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
@@ -32,8 +31,6 @@ import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.Logs;
-import meridian.node.application.ApplicationApi;
-import meridian.server.config.Kind;
 import meridian.spaces.command.SpaceCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -125,7 +122,6 @@ final class Commands implements Installation.Context {
                         CommandEntry.of("apply", () -> new ApplyCommand()).suggestedFor("deploy"),
                         CommandEntry.of("diff", () -> new DiffCommand()),
                         CommandEntry.of("export", () -> new ExportCommand()),
-                        CommandEntry.group("app", "Shows applications and their runs of `apply`.", this::applications),
                         CommandEntry.group("kv", "Reads and writes keys.", this::keys)
                                 .suggestedFor("etcd", "keys")),
                 HelpTopic.SECURITY,
@@ -154,30 +150,6 @@ final class Commands implements Installation.Context {
                         CommandEntry.of("completion", () -> new CompletionCommand(this::everything)),
                         CommandEntry.of("version", () -> new VersionCommand()),
                         CommandEntry.of("aot-train", () -> new AotTrainCommand()))));
-    }
-
-    private List<CommandEntry> applications() {
-        return List.of(
-                ApiCommand.table(
-                        "list",
-                        ApplicationApi.LIST,
-                        "app list",
-                        "NAME HOME SURVIVES RESOURCES",
-                        each -> List.of(
-                                each.name(),
-                                each.home(),
-                                each.survive(),
-                                each.resources().size())),
-                ApiCommand.table(
-                        "runs",
-                        ApplicationApi.RUNS,
-                        "app runs shop",
-                        "NODE STATE STEPS ACTIVITY",
-                        run -> List.of(
-                                run.node(),
-                                Kind.written(run.state()),
-                                run.done() + " of " + run.steps(),
-                                run.activity())));
     }
 
     private List<CommandEntry> access() {

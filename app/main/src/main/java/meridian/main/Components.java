@@ -7,6 +7,7 @@ import meridian.cache.CacheComponent;
 import meridian.component.Component;
 import meridian.console.ConsoleComponent;
 import meridian.coordination.CoordinationComponent;
+import meridian.deploy.DeployComponent;
 import meridian.edge.GatewayComponent;
 import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
@@ -39,6 +40,7 @@ public final class Components {
             new ZooKeeperComponent(),
             new GatewayComponent(),
             new AutoscaleComponent(),
+            new DeployComponent(),
             new BackupComponent(),
             new ConsoleComponent());
 

@@ -62,7 +62,7 @@ class ApiTest {
     /** The arguments of the commands that check them before they connect. */
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             entry("(apply|diff|(flow|scale) (check|preview|run|apply))", " HOME/file.yaml"),
-            entry("(?!(cache|zk) ).* set", " x -f HOME/file.yaml"),
+            entry("(?!(cache|zk|secret) ).* set", " x -f HOME/file.yaml"),
             entry("export|query", " x"),
             entry("model (show|compare|delete)", " x"),
             entry("model import", " x s3://x/x"),
@@ -267,7 +267,9 @@ class ApiTest {
                 "flow connection show hush",
                 "user show hush-user",
                 "role show hush-role",
-                "app runs hush-shop",
+                "app progress hush-shop",
+                "app show hush-shop",
+                "app releases hush-shop",
                 "backup status",
                 "message top"
             })

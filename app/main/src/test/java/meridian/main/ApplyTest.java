@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import meridian.autoscale.AutoscaleComponent;
 import meridian.base.Bytes;
 import meridian.base.Machine;
+import meridian.deploy.DeployComponent;
 import meridian.edge.GatewayComponent;
 import meridian.files.FilesComponent;
 import meridian.server.Json;
@@ -33,7 +34,8 @@ class ApplyTest {
     @AutoClose
     private final TestCluster cluster = TestCluster.inRegions("eu", "us", "ap")
             .with(ClusterCommands.REQUIRED)
-            .with(List.of(new FilesComponent(), new GatewayComponent(), new AutoscaleComponent()))
+            .with(List.of(
+                    new FilesComponent(), new GatewayComponent(), new AutoscaleComponent(), new DeployComponent()))
             .start();
 
     private final ClusterCommands commands = new ClusterCommands(cluster);
@@ -256,7 +258,7 @@ class ApplyTest {
 
         cluster.restart(2);
 
-        commands.until("app runs many", "n3 +failed");
+        commands.until("app progress many", "n3 +failed");
         commands.done("apply " + many);
         assertThat(commands.done("diff " + many)).isEmpty();
     }

@@ -65,6 +65,19 @@ final class ArchitectureRules {
             Map.entry(
                     "registry",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "deploy",
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "node",
+                            "autoscale")),
             Map.entry("autoscale", List.of("base", "server", "access", "store", "command", "cluster", "component")),
             Map.entry(
                     "messaging",
@@ -217,6 +230,7 @@ final class ArchitectureRules {
                             "postgres",
                             "zookeeper",
                             "autoscale",
+                            "deploy",
                             "backup",
                             "etcd",
                             "console")),
@@ -338,7 +352,7 @@ final class ArchitectureRules {
     /**
      * Files are accessed through the Disk port, so that tests can inject faults. Exempt besides its implementation: the
      * data folder lock, which belongs to the process and not to the data; the port owner lookup, which reads kernel
-     * files; the TLS file check at startup; and process launching, with its sandbox.
+     * files; the TLS file check at startup; builds, which have links and modes; and process launching, with its sandbox.
      */
     static final ArchRule THE_DISK_IS_REACHED_THROUGH_ITS_PORT = noClasses()
             .that(resideInAPackage("meridian..")
@@ -347,6 +361,7 @@ final class ArchitectureRules {
                             "meridian.node.FolderLock",
                             "meridian.server.PortOwner",
                             "meridian.net.Tls",
+                            "meridian.deploy.build.BuildArchive",
                             "meridian.cli.local.NodeLauncher")))
                     .and(not(resideInAPackage("meridian.server.sandbox"))))
             .should()

@@ -59,10 +59,12 @@ class ConsolePagesTest {
         }
         cluster = TestCluster.inRegions("eu", "us", "ap")
                 .with(Components.ALL)
-                .settings("edge: {key: gateway, folders: '%s'}\nflow: {workers: '%s'}"
-                        .formatted(
-                                System.getProperty("java.io.tmpdir"),
-                                Path.of("../../target/builds/current/workers").toAbsolutePath()))
+                .settings(
+                        "edge: {key: gateway, folders: '%s', default-listener: '127.0.0.1:0'}\nflow: {workers: '%s'}\nautoscale: {process: {enabled: true}}"
+                                .formatted(
+                                        System.getProperty("java.io.tmpdir"),
+                                        Path.of("../../target/builds/current/workers")
+                                                .toAbsolutePath()))
                 .start();
         browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));
         browser.size(1280, 950);
@@ -132,6 +134,37 @@ class ConsolePagesTest {
         browser.await("document.querySelector('table.mx')?.innerText.includes('stopped')");
         browser.awaitText("writes need 2 of 3 voters, with 1 left");
         keep("regions");
+    }
+
+    @Test
+    void the_console_opens_on_applications_and_shows_each() throws IOException, InterruptedException {
+        Path file = Files.writeString(cluster.home().resolve("notes.app"), """
+                name: notes
+                buckets: {attachments: }
+                services:
+                  web:
+                    command: [node, -e, "console.log('Listening.'); http.createServer((_, r) => r.end()).listen(process.env.PORT)"]
+                    route: notes.example.org
+                    watch: 0s
+                jobs:
+                  digest: {command: [echo, Sent 3 digests.], schedule: 0 7 * * *, timezone: Europe/Paris}
+                """);
+        command("apply", file.toString());
+        command("app", "run", "notes", "digest");
+
+        browser.open("http://127.0.0.1:" + cluster.port(0, "metrics") + "/");
+        browser.awaitText("1 of 1 application healthy");
+        open("apps?name=notes");
+        for (String text : List.of(
+                "notes is healthy, at release 1",
+                "attachments",
+                "Europe/Paris",
+                "Sent 3 digests.",
+                "requests per second")) {
+            browser.awaitText(text);
+        }
+
+        assertThat(browser.complaints()).isEmpty();
     }
 
     @Test

@@ -34,6 +34,8 @@ class DeclarationsTest {
             Set.of("Amount.java", "AuditEntry.java", "AuditLog.java"),
             "query",
             Set.of("OpenApi.java"),
+            "deploy",
+            Set.of("Commands.java"),
             "kafka",
             Set.of("Outbox.java", "Logs.java", "LogStart.java"));
 

@@ -31,6 +31,7 @@ import meridian.component.ReplicaVerifier;
 import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
+import meridian.deploy.DeployConfig;
 import meridian.edge.GatewayComponent;
 import meridian.edge.StoredLimits;
 import meridian.etcd.EtcdConfig;
@@ -59,6 +60,7 @@ import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
+import meridian.server.encryption.MasterKeys;
 import meridian.server.sandbox.SandboxConfig;
 import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
@@ -208,7 +210,8 @@ class NodeConfigTest {
                   failures-remembered-max: 54
                   lockout-max: 2m
                 audit: {writes: true, file-max: 1KiB, files-kept: 55, waiting-max: 56}
-                edge: {config: edge.yaml}
+                edge: {config: edge.yaml, default-listener: "0.0.0.0:80"}
+                deploy: {secrets-key: s.key, directory: /srv, build-max: 2MiB, build-retention: 2h, run-lease: 9s}
                 kafka:
                   startup: always
                   public-group-names: true
@@ -300,7 +303,7 @@ class NodeConfigTest {
                    memory: 1MiB, connections-max: 2, replace-after: 3s}
                 autoscale:
                   targets-max: 7
-                  process: {enabled: true, instances-max: 8, first-port: 2000, last-port: 3000, user: apps, log-max: 1MiB}
+                  process: {enabled: true, instances-max: 8, first-port: 2000, last-port: 3000, user: apps, log-max: 1MiB, memory-max: 2GiB, cpus-max: 3, container-runtime: docker, container-options: [--init]}
                   endpoints: {cloud: {url: "https://cloud.test", token-file: t, authorities: u.pem}}
                 net:
                   message-bytes-max: 41MiB
@@ -522,16 +525,33 @@ class NodeConfigTest {
                                 new GatewayComponent.Config(
                                         Optional.of(FOLDER.resolve("edge.yaml")),
                                         Optional.empty(),
+                                        new Address("0.0.0.0", 80),
                                         new StoredLimits(List.of(), List.of())),
                                 new AutoscaleConfig(
                                         7,
-                                        new ProcessConfig(true, 8, 2000, 3000, Optional.of("apps"), 1 << 20),
+                                        new ProcessConfig(
+                                                true,
+                                                8,
+                                                2000,
+                                                3000,
+                                                Optional.of("apps"),
+                                                1 << 20,
+                                                2L << 30,
+                                                3,
+                                                "docker",
+                                                List.of("--init")),
                                         Map.of(
                                                 "cloud",
                                                 new HttpEndpoint(
                                                         URI.create("https://cloud.test"),
                                                         Optional.of(FOLDER.resolve("t")),
                                                         Optional.of(FOLDER.resolve("u.pem"))))),
+                                new DeployConfig(
+                                        new MasterKeys(Optional.of(FOLDER.resolve("s.key")), Optional.empty()),
+                                        Path.of("/srv"),
+                                        2 << 20,
+                                        Duration.ofHours(2),
+                                        Duration.ofSeconds(9)),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(
                                                 "/mnt/backups", "us-east-1", Optional.empty(), Optional.empty())),

@@ -68,7 +68,7 @@ public interface Disk {
     /** Makes the file or folder owner-only, if the file system supports owners. */
     default void hide(Path path) {}
 
-    /** Lets all users read the file, if the file system supports owners. */
+    /** Lets all users read the file or the folder, if the file system supports owners. */
     default void share(Path file) {}
 
     /** Creates the folder, and makes it owner-only. */

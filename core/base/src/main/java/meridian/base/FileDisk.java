@@ -168,7 +168,7 @@ final class FileDisk implements Disk {
 
     @Override
     public void share(Path file) {
-        permit(file, "rw-r--r--");
+        permit(file, Files.isDirectory(file) ? "rwxr-xr-x" : "rw-r--r--");
     }
 
     private void permit(Path path, String permissions) {

@@ -5,6 +5,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
@@ -43,6 +44,25 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
                 throw new Failure("The passwords do not match. Nothing was changed.");
             }
             return first;
+        });
+    }
+
+    /** Reads a secret that may have several lines: from a terminal prompt, or else all of the input, without its last line break. */
+    public String secret(String prompt, int bytesMax) {
+        return Screen.terminal().map(console -> fromTerminal(console, prompt)).orElseGet(() -> {
+            try {
+                byte[] value = input.readNBytes(bytesMax + 1);
+                if (value.length > bytesMax) {
+                    throw new Failure("The value has more than " + bytesMax + " bytes.");
+                }
+                return StandardCharsets.UTF_8
+                        .newDecoder()
+                        .decode(ByteBuffer.wrap(value))
+                        .toString()
+                        .replaceFirst("\r?\n\\z", "");
+            } catch (IOException e) {
+                throw new Failure("The value is not a text in UTF-8: encode it, for example in Base64.", e);
+            }
         });
     }
 

@@ -13,8 +13,11 @@ public interface Buckets {
     /** The resource kind of the objects in {@link #SYSTEM}. */
     String SYSTEM_KIND = "system-files";
 
-    /** The only folder of {@link #SYSTEM} that is backed up with the bucket. The others belong to running processes. */
     String SYSTEM_MODELS = "models/";
+    String SYSTEM_BUILDS = "builds/";
+
+    /** The folders of {@link #SYSTEM} that are backed up with the bucket. The others belong to running processes. */
+    List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS);
 
     PortConfig port();
 

@@ -41,6 +41,11 @@ public interface Component<C> {
         return List.of();
     }
 
+    /** Returns what the role of every application may do with names that begin with the application's, such as {@code read group shop-*}. */
+    default List<String> applicationGrants(String application) {
+        return List.of();
+    }
+
     /** Returns the ports for its clients. */
     default List<PortSpec> ports() {
         return List.of();

@@ -1,5 +1,6 @@
 package meridian.component;
 
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,6 +21,29 @@ public interface GatewayLoad {
 
     /** Returns whether a service still has this endpoint, or a request in flight to it. */
     boolean uses(Address endpoint);
+
+    /** Returns the responses of those of the endpoints that a service has, since it has them. */
+    Map<Address, Responses> responses(Set<Address> endpoints);
+
+    /**
+     * @param errors those with a status from 500
+     * @param latencySeconds the sum of all
+     */
+    record Responses(long count, long errors, double latencySeconds) {
+        public static final Responses NONE = new Responses(0, 0, 0);
+
+        public Responses plus(Responses other) {
+            return new Responses(count + other.count, errors + other.errors, latencySeconds + other.latencySeconds);
+        }
+
+        public Responses minus(Responses other) {
+            return new Responses(count - other.count, errors - other.errors, latencySeconds - other.latencySeconds);
+        }
+
+        public double errorRate() {
+            return count == 0 ? 0 : (double) errors / count;
+        }
+    }
 
     /**
      * Totals since the measurement began.

@@ -1,5 +1,6 @@
 package meridian.component;
 
+import java.nio.file.Path;
 import java.util.Optional;
 import meridian.access.AccessConfig;
 import meridian.net.TransportSecurity;
@@ -15,6 +16,7 @@ public record NodeSettings(
         StoreConfig store,
         AccessConfig access,
         TransportSecurity peerSecurity,
+        Optional<Path> peerSecretFile,
         Optional<EncryptionConfig> encryption) {
     /** Returns the files of the node's certificate for its peers, if it has one. */
     public Optional<TlsFiles> peerTls() {

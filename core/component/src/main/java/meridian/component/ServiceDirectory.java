@@ -21,6 +21,9 @@ public interface ServiceDirectory {
      */
     CompletableFuture<?> publish(String owner, List<Registration> instances);
 
+    /** Removes the instances that clients have registered for this port of this node, since its process stops or has ended. */
+    CompletableFuture<?> deregister(int port);
+
     record Registration(String id, String service, int port) {}
 
     record Endpoint(Address address, String region, int weight) {}

@@ -156,7 +156,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 "secret-file",
                 Kinds.FILE.orNothing(),
                 "",
-                "File with a shared secret that authenticates the nodes of the cluster. For clusters on loopback without `peer.tls`; `meridian up` creates one. Only the node's user should be able to read it.");
+                "File with a shared secret that authenticates the nodes of the cluster. For clusters on loopback without `peer.tls`; `meridian up` creates one. With TLS, it is only the default key of applications' secrets. Only the node's user should be able to read it.");
         return new PeerPort(new PortConfig(listen, tls), secretFile.map(fields.folder()::resolve));
     }
 

@@ -159,7 +159,12 @@ public final class Node implements AutoCloseable {
         add("disk", diskAlarm);
 
         NodeSettings settings = new NodeSettings(
-                raftConfig(folder), config.store().limits(), config.access(), links.security(), config.encryption());
+                raftConfig(folder),
+                config.store().limits(),
+                config.access(),
+                links.security(),
+                config.peer().secretFile(),
+                config.encryption());
         NodeLocality locality = new NodeLocality(
                 config.cluster().name(),
                 config.node().id().name(),

@@ -41,7 +41,9 @@ public final class Supervisor implements AutoCloseable {
 
     // Clients can make a child log, so its output must not displace the node's own log.
     private static final int LOG_LINES_PER_MINUTE = 200;
-    private static final int LOG_LINE_LENGTH_MAX = 1000;
+
+    /** The rest of a longer line is dropped. */
+    public static final int LOG_LINE_LENGTH_MAX = 1000;
 
     private final Settings settings;
     private final Program program;
@@ -75,6 +77,16 @@ public final class Supervisor implements AutoCloseable {
 
         /** Returns when the process is ready. Its standard input and output belong to the program. */
         Instance awaitReady(Process process) throws InterruptedException, ExecutionException;
+
+        /** Removes secrets from a line of standard error, before it is used in any way. */
+        default String redact(String line) {
+            return line;
+        }
+
+        /** Returns how long its remaining standard error is read after it has exited. A descendant may keep that open. */
+        default Duration lastLinesTimeout() {
+            return Duration.ofMillis(LAST_LINES_MILLIS);
+        }
 
         /** Receives each line of standard error, on another thread. Returns whether it also goes to the node's log. */
         default boolean log(String line) {
@@ -185,7 +197,7 @@ public final class Supervisor implements AutoCloseable {
                 status = new Status(State.FAILED, Optional.of(exit));
                 String error = exit.describe();
                 if (!program.failed(exit)) {
-                    LOG.warn("Process {} failed: {}", settings.name, error);
+                    LOG.info("Process {} has ended: {}", settings.name, error);
                     return;
                 }
                 delay = backoff.pause(++failures);
@@ -258,7 +270,8 @@ public final class Supervisor implements AutoCloseable {
         try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
             long minuteStart = ports.ticker().nanos();
             int count = 0;
-            for (String line = readLine(lines); line != null; line = readLine(lines)) {
+            for (String raw = readLine(lines); raw != null; raw = readLine(lines)) {
+                String line = program.redact(raw);
                 if (ports.ticker().since(minuteStart).toMinutes() > 0) {
                     minuteStart = ports.ticker().nanos();
                     count = 0;
@@ -268,7 +281,7 @@ public final class Supervisor implements AutoCloseable {
                 }
                 lastLogLine = line.startsWith("\t") ? lastLogLine : line;
                 // The rest of a long line is dropped.
-                String rest = line;
+                String rest = raw;
                 while (rest != null && rest.length() == LOG_LINE_LENGTH_MAX) {
                     rest = readLine(lines);
                 }
@@ -294,7 +307,7 @@ public final class Supervisor implements AutoCloseable {
 
     /** A child of the process may keep the stream open. */
     private void awaitLastLines() {
-        logEnded.completeOnTimeout(true, LAST_LINES_MILLIS, TimeUnit.MILLISECONDS)
+        logEnded.completeOnTimeout(true, program.lastLinesTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 

@@ -121,7 +121,7 @@ final class Controller implements AutoCloseable {
         if (setup.filter(each -> each.entry.definition().equals(entry.definition()))
                 .isEmpty()) {
             tearDown();
-            setup = Optional.of(new Setup(entry, resources.driver(entry.target()), new Signals(resources, entry)));
+            setup = Optional.of(new Setup(entry, resources.driver(entry), new Signals(resources, entry)));
         }
         return setup.orElseThrow();
     }

@@ -149,7 +149,9 @@ final class Controllers implements AutoCloseable {
     private ScaleApi.Live withoutController(String target, String region) {
         if (resources.state().rows(target, region).pool.get().isEmpty()) {
             return ScaleApi.Live.of(
-                    Condition.State.PAUSED, "it was restored from a backup; start it with `meridian scale resume`");
+                    Condition.State.PAUSED,
+                    "it was restored from a backup; start it with `meridian "
+                            + (ServiceTarget.isOne(target) ? "app restart`" : "scale resume`"));
         }
         return liveMembers(region).findAny().isPresent()
                 ? ScaleApi.Live.of(Condition.State.PENDING, "a controller is being elected")

@@ -52,7 +52,7 @@ final class Permissions {
                 .toList();
     }
 
-    private static Stream<Permission> of(Signal signal) {
+    static Stream<Permission> of(Signal signal) {
         return switch (signal.type()) {
             case CONCURRENCY, RATE, LATENCY -> Stream.of(on("service", Action.READ, signal.subject()));
             case LAG ->

@@ -1,5 +1,7 @@
 package meridian.autoscale;
 
+import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.autoscale.driver.Driver;
 import meridian.autoscale.driver.KubernetesDriver;
 import meridian.autoscale.driver.PipelineDriver;
@@ -15,6 +17,7 @@ import meridian.component.GatewayLoad;
 import meridian.component.NodeContext;
 import meridian.component.Pipelines;
 import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /** What the controllers and operations of a node share. */
 record Resources(
@@ -44,15 +47,27 @@ record Resources(
         return node.cluster().self();
     }
 
-    Driver driver(Target target) {
+    Driver driver(ScaleState.Entry entry) {
+        Target target = entry.target();
         return switch (target.workload()) {
-            case ProcessSpec spec -> new ProcessDriver(node, agent, target, spec);
+            case ProcessSpec spec ->
+                processDriver(target, spec, entry.definition().service());
             case Workload.Kubernetes workload ->
                 new KubernetesDriver(workload, endpoints.get(workload.endpoint()), target.timeout());
             case Workload.Webhook webhook ->
                 new WebhookDriver(target.name(), self(), endpoints.get(webhook.endpoint()), target.timeout());
             case Workload.Pipeline pipeline -> new PipelineDriver(pipeline, use(Pipelines.class, "pipelines"));
         };
+    }
+
+    private Driver processDriver(Target target, ProcessSpec spec, @Nullable ServiceTarget service) {
+        return Stream.ofNullable(service)
+                .flatMap(found -> found.regions().stream())
+                .filter(region -> region.name().equals(self().region()))
+                .map(region ->
+                        new ProcessDriver(node, agent, target, region.process(), Optional.ofNullable(region.canary())))
+                .findFirst()
+                .orElseGet(() -> new ProcessDriver(node, agent, target, spec, Optional.empty()));
     }
 
     <T> T use(Class<T> type, String name) {

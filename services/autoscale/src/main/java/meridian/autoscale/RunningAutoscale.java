@@ -31,6 +31,7 @@ final class RunningAutoscale implements RunningComponent {
         this.resources = Resources.of(node, config);
         this.controllers = new Controllers(resources);
         new ScaleOperations(resources, controllers, config).register();
+        node.services().offer(ServiceTargets.class, new ServiceTargets(resources, controllers, config.targetsMax()));
         MetricSource<List<Condition.State>> metrics = node.metrics()
                 .observe(controllers::states)
                 .gauge(

@@ -134,6 +134,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     @Override
     public void check(Request request, Change<EmbeddedFile> change) {
+        requireOwnFile(change.name());
         var _ = check(request, change.wanted().text(change.name()), change.accounts());
     }
 
@@ -208,7 +209,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         }
         checkOthers(target, errors);
         errors.throwIfAny();
-        return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions), target);
+        return new ScaleState.Entry(new ScaleState.Definition(text, request.owner(), regions, null), target);
     }
 
     private ScaleApi.Applied apply(Request request, String text) {
@@ -223,29 +224,10 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                     "the cluster has reached autoscale.targets-max (" + targetsMax + ")");
             checkOthers(entry.target(), errors);
             errors.throwIfAny();
-            return save(txn, entry);
+            return state.save(txn, entry.name(), entry.definition());
         });
         controllers.wake(entry);
         return new ScaleApi.Applied(entry.name(), entry.regions(), created, paused);
-    }
-
-    /** Returns whether it stays paused in a region. */
-    private boolean save(Table.Txn txn, ScaleState.Entry entry) {
-        deleteRegions(txn, entry.name(), entry.regions());
-        state.definition(entry.name()).put(txn, entry.definition());
-        boolean paused = false;
-        for (String region : entry.regions()) {
-            ScaleState.Rows rows = state.rows(entry.name(), region);
-            paused |= rows.save(txn, rows.pool.get(txn).orElse(Pool.NEW)).paused();
-        }
-        return paused;
-    }
-
-    private void deleteRegions(Table.Txn txn, String name, List<String> kept) {
-        state.definition(name).get(txn).stream()
-                .flatMap(old -> old.regions().stream())
-                .filter(region -> !kept.contains(region))
-                .forEach(region -> state.rows(name, region).delete(txn));
     }
 
     /** A region that does not respond is not checked: its outage must not block changes for the others. */
@@ -344,10 +326,14 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     @Override
     public void delete(Request request, String name) {
-        node.state().update(txn -> {
-            deleteRegions(txn, name, List.of());
-            state.definition(name).delete(txn);
-        });
+        requireOwnFile(name);
+        node.state().update(txn -> state.delete(txn, name));
+    }
+
+    private static void requireOwnFile(String name) {
+        Refusal.unless(
+                !ServiceTarget.isOne(name),
+                "Target \"" + name + "\" is a service of an application: change the application's file.");
     }
 
     @Override
@@ -407,7 +393,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         if (!(find(request, Action.READ, tail.name()).target().workload() instanceof ProcessSpec)) {
             throw new Refusal("Only the process driver keeps logs.");
         }
-        return logs.read(tail.name(), Objects.requireNonNullElse(tail.lines(), LOG_LINES))
+        return logs.read(
+                        new InstanceLogs.Query(tail.name(), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
                 .toArray(String[]::new);
     }
 }

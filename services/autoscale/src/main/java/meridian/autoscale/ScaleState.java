@@ -16,6 +16,7 @@ import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
 import meridian.cluster.Table;
+import org.jspecify.annotations.Nullable;
 
 /** The component's rows in the system state. Reads are from the local replica. */
 final class ScaleState {
@@ -29,8 +30,23 @@ final class ScaleState {
     private final Clock clock;
     private final Map<String, Entry> parsed = new ConcurrentHashMap<>();
 
-    /** @param owner who applied it; empty if access control was off */
-    record Definition(String text, String owner, List<String> regions) {}
+    /**
+     * @param owner who applied it; empty if access control was off, and for a service
+     * @param service null unless a release of an application has written it
+     */
+    record Definition(
+            String text,
+            String owner,
+            List<String> regions,
+            @Nullable ServiceTarget service) {
+        Definition(ServiceTarget service) {
+            this(service.policy(), "", service.regionNames(), service);
+        }
+
+        Target target() {
+            return service == null ? Target.parse(text) : service.target();
+        }
+    }
 
     record Entry(Definition definition, Target target) {
         String name() {
@@ -68,7 +84,31 @@ final class ScaleState {
                 name,
                 (_, known) -> known != null && known.definition.equals(definition)
                         ? known
-                        : new Entry(definition, Target.parse(definition.text)));
+                        : new Entry(definition, definition.target()));
+    }
+
+    /** Returns whether it stays paused in a region. */
+    boolean save(Table.Txn txn, String name, Definition definition) {
+        deleteRegions(txn, name, definition.regions);
+        definition(name).put(txn, definition);
+        boolean paused = false;
+        for (String region : definition.regions) {
+            Rows rows = rows(name, region);
+            paused |= rows.save(txn, rows.pool.get(txn).orElse(Pool.NEW)).paused();
+        }
+        return paused;
+    }
+
+    void delete(Table.Txn txn, String name) {
+        deleteRegions(txn, name, List.of());
+        definition(name).delete(txn);
+    }
+
+    private void deleteRegions(Table.Txn txn, String name, List<String> kept) {
+        definition(name).get(txn).stream()
+                .flatMap(old -> old.regions().stream())
+                .filter(region -> !kept.contains(region))
+                .forEach(region -> rows(name, region).delete(txn));
     }
 
     Rows rows(String name, String region) {

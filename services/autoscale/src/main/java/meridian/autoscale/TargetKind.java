@@ -1,7 +1,9 @@
 package meridian.autoscale;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
@@ -28,6 +30,12 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
         return Content.STATELESS;
     }
 
+    /** The targets of applications' services have a dot in their names, so that no user can declare or export them. */
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return Optional.of("is not " + Target.NAME.expects()).filter(_ -> ServiceTarget.isOne(name));
+    }
+
     @Override
     public String section() {
         return "scale";
@@ -48,16 +56,25 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
                 : file.withDefault(REGIONS, regions(target, declaration.inherited(), declaration.sites()));
     }
 
-    /** The home comes first, because the first region also serves those without instances. */
     static List<String> regions(Target target, VoterPlacement placement, List<Site> sites) {
-        Stream<String> others = target.workload() instanceof ProcessSpec && placement.survival() == Survival.REGION
+        return target.workload() instanceof ProcessSpec
+                ? regionsOfProcesses(placement, sites)
+                : List.of(placement.home());
+    }
+
+    /** The home comes first, because the first region also serves those without instances. */
+    public static List<String> regionsOfProcesses(VoterPlacement placement, List<Site> sites) {
+        Stream<String> others = placement.survival() == Survival.REGION
                 ? sites.stream().map(Site::region).sorted()
                 : Stream.empty();
         return Stream.concat(Stream.of(placement.home()), others).distinct().toList();
     }
 
     @Override
-    public void configureDev(ObjectNode section) {
-        section.withObjectProperty("process").put("enabled", true);
+    public void configureDev(ObjectNode configuration, Path folder) {
+        configuration
+                .withObjectProperty("autoscale")
+                .withObjectProperty("process")
+                .put("enabled", true);
     }
 }

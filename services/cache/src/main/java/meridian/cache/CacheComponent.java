@@ -60,6 +60,11 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     @Override
+    public List<String> applicationGrants(String application) {
+        return List.of("readwrite cache " + application + ":*", "readwrite channel " + application + ":*");
+    }
+
+    @Override
     public List<String> resourceKinds() {
         return RequiredPermission.KINDS;
     }

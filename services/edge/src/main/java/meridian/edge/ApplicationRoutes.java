@@ -1,7 +1,6 @@
 package meridian.edge;
 
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,21 +32,43 @@ final class ApplicationRoutes {
     }
 
     /** @throws IllegalArgumentException as {@link GatewayFragment#merge} */
-    GatewayConfig merge(String base, Collection<String> fragments) {
+    GatewayConfig merge(String base, Map<String, String> fragments) {
         return GatewayFragment.merge(base, fragments, limits, node);
     }
 
     /** @param listener receives all fragments, ordered by application */
-    StateFollower follow(Consumer<List<String>> listener) {
-        Map<Bytes, String> texts = new TreeMap<>();
+    StateFollower follow(Consumer<Map<String, String>> listener) {
+        Map<String, String> texts = new TreeMap<>();
         return state.follow(node.jobs(), (changes, complete) -> {
             if (complete) {
                 texts.clear();
             }
-            changes.forEach((key, value) ->
-                    value.ifPresentOrElse(text -> texts.put(key, text.toUtf8()), () -> texts.remove(key)));
-            listener.accept(List.copyOf(texts.values()));
+            changes.forEach((key, value) -> value.ifPresentOrElse(
+                    text -> texts.put(key.toUtf8(), text.toUtf8()), () -> texts.remove(key.toUtf8())));
+            listener.accept(new TreeMap<>(texts));
         });
+    }
+
+    Map<String, String> all() {
+        return state.texts("");
+    }
+
+    /** @param text empty to delete the fragment */
+    void store(String key, String text) {
+        state.update(txn -> {
+            if (text.isEmpty()) {
+                txn.delete(Bytes.utf8(key));
+            } else {
+                txn.put(Bytes.utf8(key), Bytes.utf8(text));
+            }
+        });
+    }
+
+    /** Checks the configuration that the gateway would have with this fragment. */
+    void check(String base, String key, String text) {
+        Map<String, String> all = new TreeMap<>(all());
+        all.put(key, text);
+        Refusal.unless(!merge(base, all).listeners().isEmpty(), "the gateway has no listener");
     }
 
     /** @param base the configuration that the fragments are added to */
@@ -60,12 +81,15 @@ final class ApplicationRoutes {
 
             @Override
             public Collection<String> names() {
-                return state.texts("").keySet();
+                return all().keySet().stream()
+                        .filter(name -> !name.equals(RoutesOfServices.KEY))
+                        .toList();
             }
 
             @Override
             public Optional<EmbeddedFile> find(String name) {
                 return state.get(Bytes.utf8(name))
+                        .filter(_ -> !name.equals(RoutesOfServices.KEY))
                         .map(row -> EmbeddedFile.parse(row.value().toUtf8()));
             }
 
@@ -76,23 +100,22 @@ final class ApplicationRoutes {
 
             @Override
             public void check(Request request, Change<EmbeddedFile> change) {
-                Map<String, String> all = new TreeMap<>(state.texts(""));
-                all.put(change.name(), YamlTree.write(change.wanted().settings()));
-                Refusal.unless(!merge(base.get(), all.values()).listeners().isEmpty(), "the gateway has no listener");
+                ApplicationRoutes.this.check(
+                        base.get(),
+                        change.name(),
+                        YamlTree.write(change.wanted().settings()));
             }
 
             @Override
             public void apply(Request request, Change<EmbeddedFile> change) {
                 // Another application's routes may have changed since the check.
                 check(request, change);
-                state.update(txn -> txn.put(
-                        Bytes.utf8(change.name()),
-                        Bytes.utf8(YamlTree.write(change.wanted().settings()))));
+                store(change.name(), YamlTree.write(change.wanted().settings()));
             }
 
             @Override
             public void delete(Request request, String name) {
-                state.update(txn -> txn.delete(Bytes.utf8(name)));
+                store(name, "");
             }
         });
     }

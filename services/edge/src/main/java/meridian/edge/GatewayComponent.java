@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import meridian.base.Address;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.AccessControl;
@@ -24,6 +25,7 @@ import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
+import meridian.component.ServiceRoutes;
 import meridian.component.api.Endpoints;
 import meridian.component.api.ResourceKind;
 import meridian.edge.acme.AcmeCertificate;
@@ -46,8 +48,9 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
      *
      * @param file a file
      * @param key a key of the store
+     * @param defaultListener for the routes of applications' services
      */
-    public record Config(Optional<Path> file, Optional<String> key, StoredLimits limits) {
+    public record Config(Optional<Path> file, Optional<String> key, Address defaultListener, StoredLimits limits) {
         public Config {
             if (file.isPresent() && key.isPresent()) {
                 throw new IllegalArgumentException("edge.config and edge.key are both set: keep one of them");
@@ -79,6 +82,11 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                         Kinds.TEXT.orNothing(),
                         "",
                         "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."),
+                section.value(
+                        "default-listener",
+                        Kinds.ADDRESS,
+                        "127.0.0.1:8080",
+                        "Where the gateway serves the routes of applications' services, unless `edge.key` has listeners. It must be the same on all nodes."),
                 StoredLimits.read(section));
     }
 
@@ -117,6 +125,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
             }
             StoredGateway stored = new StoredGateway(node, config.key, routes, context);
             routes.register(stored::base);
+            node.services().offer(ServiceRoutes.class, new RoutesOfServices(routes, stored, config.defaultListener));
             return new Running(stored::status, pages(node, host, cache), stored::close);
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Refusal("edge.config: " + e.getMessage());

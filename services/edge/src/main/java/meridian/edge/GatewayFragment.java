@@ -1,6 +1,5 @@
 package meridian.edge;
 
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,20 +22,39 @@ record GatewayFragment(
     }
 
     /**
-     * @param fragments their routes come first, in this order
+     * @param fragments by application, or {@link RoutesOfServices#KEY}. Their routes come first, in this order
      * @throws IllegalArgumentException if a text is invalid or exceeds the limits, or two define the same name
      */
-    static GatewayConfig merge(String base, Collection<String> fragments, StoredLimits limits, NodeContext node) {
+    static GatewayConfig merge(String base, Map<String, String> fragments, StoredLimits limits, NodeContext node) {
         Disk disk = node.environment().disk();
-        GatewayFragment all = fragments.stream()
-                .map(text -> limits.parse(text, disk, GatewayFragment::read))
-                .reduce(new GatewayFragment(Map.of(), Map.of(), List.of()), GatewayFragment::plus);
         GatewayConfig own = limits.parse(base, disk, GatewayConfig::read);
+        GatewayFragment ofKey = new GatewayFragment(own.listeners(), own.services(), own.routes());
+        GatewayFragment all = new GatewayFragment(Map.of(), Map.of(), List.of());
+        for (Map.Entry<String, String> each : fragments.entrySet()) {
+            GatewayFragment next = limits.parse(each.getValue(), disk, GatewayFragment::read);
+            all = all.plus(each.getKey().equals(RoutesOfServices.KEY) ? next.withoutReplaced(ofKey, all) : next);
+        }
         limits.requireBuckets(own.routes(), all.routes());
-        GatewayConfig merged = own.with(all.withPortOffset(node.settings().portOffset(node.store()))
-                .plus(new GatewayFragment(own.listeners(), own.services(), own.routes())));
+        GatewayConfig merged = own.with(
+                all.withPortOffset(node.settings().portOffset(node.store())).plus(ofKey));
         StoredLimits.requireMemory(merged, Runtime.getRuntime().maxMemory());
         return merged;
+    }
+
+    /** The listener and the services that are generated for applications are only defaults. */
+    private GatewayFragment withoutReplaced(GatewayFragment ofKey, GatewayFragment ofApplications) {
+        Map<String, GatewayListenerConfig> ownListeners = new LinkedHashMap<>(listeners);
+        ownListeners
+                .values()
+                .removeIf(own -> !ofKey.listeners.isEmpty()
+                        || ofApplications.listeners.values().stream()
+                                .anyMatch(other -> other.listener().address().port()
+                                        == own.listener().address().port()));
+        Map<String, ServiceConfig> ownServices = new LinkedHashMap<>(services);
+        ownServices
+                .keySet()
+                .removeIf(name -> ofKey.services.containsKey(name) || ofApplications.services.containsKey(name));
+        return new GatewayFragment(ownListeners, ownServices, routes);
     }
 
     private GatewayFragment withPortOffset(int offset) {

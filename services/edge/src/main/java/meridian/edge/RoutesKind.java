@@ -2,6 +2,7 @@ package meridian.edge;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.component.api.Declaration;
 import meridian.component.api.EmbeddedFile;
@@ -29,6 +30,12 @@ public final class RoutesKind extends EmbeddedKind<ResourceKind.NoStatus> {
     @Override
     public String section() {
         return "gateway";
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        return Optional.of("the name of an application begins with a letter or a digit")
+                .filter(_ -> !name.matches("(?s)\\p{Alnum}.*"));
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.component.GatewayLoad;
 import meridian.edge.service.Service;
@@ -40,5 +41,13 @@ final class ScaledServices implements GatewayLoad {
     @Override
     public synchronized boolean uses(Address endpoint) {
         return services.values().stream().anyMatch(service -> service.uses(endpoint));
+    }
+
+    @Override
+    public synchronized Map<Address, GatewayLoad.Responses> responses(Set<Address> endpoints) {
+        return services.values().stream()
+                .flatMap(Service::responses)
+                .filter(each -> endpoints.contains(each.getKey()))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, GatewayLoad.Responses::plus));
     }
 }

@@ -3,6 +3,7 @@ package meridian.edge;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,13 +35,14 @@ final class StoredGateway implements AutoCloseable {
     private final Optional<KeyRangeWatcher> keys;
     private final StateFollower applications;
     private Optional<String> base = Optional.empty();
-    private List<String> fragments = List.of();
+    private Map<String, String> fragments = Map.of();
 
     /** No route may be served before the key's access rules are known. */
     private boolean baseIsKnown;
 
     private boolean closed;
     private @Nullable Gateway gateway;
+    private List<GatewayListenerConfig> listeners = List.of();
     private boolean invalid;
     private String bindError = "";
 
@@ -67,7 +69,7 @@ final class StoredGateway implements AutoCloseable {
         apply(++changes);
     }
 
-    private synchronized void fragmentsChanged(List<String> next) {
+    private synchronized void fragmentsChanged(Map<String, String> next) {
         if (!next.equals(fragments)) {
             fragments = next;
             bindError = "";
@@ -92,6 +94,7 @@ final class StoredGateway implements AutoCloseable {
             } else {
                 gateway.apply(config);
             }
+            listeners = List.copyOf(config.listeners().values());
             LOG.info("Applied the gateway configuration in the store");
         } catch (IllegalArgumentException | UncheckedIOException e) {
             invalid = true;
@@ -104,6 +107,21 @@ final class StoredGateway implements AutoCloseable {
                 RETRY.execute(() -> apply(change));
             }
         }
+    }
+
+    synchronized List<GatewayListenerConfig> listeners() {
+        return gateway == null ? List.of() : listeners;
+    }
+
+    /** Returns why the gateway does not serve these fragments. */
+    synchronized Optional<String> problem(Map<String, String> stored) {
+        return fragments.equals(stored) && baseIsKnown
+                ? Optional.of(
+                                bindError.isEmpty()
+                                        ? "it cannot apply its configuration; node.log has the error"
+                                        : bindError)
+                        .filter(_ -> invalid)
+                : Optional.of("it has not applied the routes yet");
     }
 
     /** Without the error itself, which may quote a secret: every user sees the status. */

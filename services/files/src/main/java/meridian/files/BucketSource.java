@@ -1,6 +1,7 @@
 package meridian.files;
 
 import java.util.Iterator;
+import java.util.List;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.Formats;
@@ -33,7 +34,7 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
             Item item = items.begin(bucket.name());
             objects.meta().catchUp();
             long versions = new BucketExport(objects, item)
-                    .write(bucket, bucket.name().equals(Buckets.SYSTEM) ? Buckets.SYSTEM_MODELS : "");
+                    .write(bucket, bucket.name().equals(Buckets.SYSTEM) ? Buckets.SYSTEM_BACKED_UP : List.of(""));
             item.finish(
                     Formats.count(versions, bucket.setting(Bucket.VERSIONING).isPresent() ? "version" : "object"));
         }

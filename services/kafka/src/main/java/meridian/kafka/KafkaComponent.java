@@ -3,6 +3,7 @@ package meridian.kafka;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -52,6 +53,13 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public HelpTopic helpTopic() {
         return HelpTopic.MESSAGING;
+    }
+
+    @Override
+    public List<String> applicationGrants(String application) {
+        return Stream.of("read group ", "write transaction ")
+                .flatMap(grant -> Stream.of(grant + application, grant + application + "-*"))
+                .toList();
     }
 
     @Override

@@ -44,6 +44,11 @@ public final class MessagingComponent implements Component<MessagingConfig> {
     }
 
     @Override
+    public List<String> applicationGrants(String application) {
+        return List.of("readwrite subject " + application + ".*");
+    }
+
+    @Override
     public List<String> resourceKinds() {
         return List.of(Rights.KIND);
     }

@@ -79,7 +79,7 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
 
     @Override
     public List<String> grants(String name) {
-        return List.of("readwrite database " + name);
+        return List.of("admin database " + name);
     }
 
     @Override

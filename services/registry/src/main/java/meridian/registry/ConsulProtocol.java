@@ -48,6 +48,9 @@ final class ConsulProtocol implements ClientProtocol {
         target.login().ifPresent(login -> {
             properties.put("spring.cloud.consul.config.acl-token", login.token());
             properties.put("spring.cloud.consul.discovery.acl-token", login.token());
+            // Its default is a check that connects to the application, for which the user would need a grant on
+            // check-target.
+            properties.put("spring.cloud.consul.discovery.heartbeat.enabled", "true");
         });
         return properties;
     }

@@ -1,5 +1,8 @@
 package meridian.registry;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +43,30 @@ record LocalDirectory(Registry registry) implements ServiceDirectory {
                             registry.writer().write(Caller.NODE, List.of(each)).thenApply(WriteResult::orThrow))
                     .toArray(CompletableFuture<?>[]::new));
         });
+    }
+
+    @Override
+    public CompletableFuture<?> deregister(int port) {
+        List<Command> commands = registry.replica()
+                .catalog()
+                .rows(Instance.class, registry.topology().self().key(Keyspace.INSTANCE))
+                .filter(each -> !each.builtIn() && each.port() == port && isThisMachine(each.address()))
+                .<Command>map(each -> new CatalogCommand.DeleteInstance(each.ref()))
+                .toList();
+        return commands.isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : registry.writer().write(Caller.NODE, commands).thenApply(WriteResult::orThrow);
+    }
+
+    /** Programs on other machines also register at this node. */
+    private boolean isThisMachine(String host) {
+        try {
+            return host.isEmpty()
+                    || host.equals(registry.node().locality().host())
+                    || NetworkInterface.getByInetAddress(InetAddress.getByName(host)) != null;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private List<Command> changes(Catalog catalog, String owner, List<ServiceDirectory.Registration> instances) {

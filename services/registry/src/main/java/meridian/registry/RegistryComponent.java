@@ -2,6 +2,7 @@ package meridian.registry;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
@@ -35,6 +36,17 @@ public final class RegistryComponent implements Component<RegistryConfig> {
     @Override
     public RegistryConfig configure(Fields section) {
         return RegistryConfig.read(section);
+    }
+
+    @Override
+    public List<String> applicationGrants(String application) {
+        return Stream.concat(
+                        Stream.of("readwrite service " + application, "readwrite service " + application + "-*"),
+                        // Spring Cloud reads its settings from these folders, for all applications and for this one.
+                        Stream.of("application", application)
+                                .flatMap(folder ->
+                                        Stream.of("/*", ",*").map(end -> "read registry-key config/" + folder + end)))
+                .toList();
     }
 
     @Override

@@ -1,11 +1,13 @@
 package meridian.cli.application;
 
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.command.ClusterConnection;
 import meridian.command.InputFile;
 import meridian.command.Output;
 import meridian.command.RemoteCommand;
 import meridian.command.Text;
+import meridian.component.api.LocalFiles;
 import meridian.node.application.ApplicationApi;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,13 +31,18 @@ public final class DiffCommand extends RemoteCommand {
     @Override
     protected void run(ClusterConnection cluster) {
         ApplicationApi.Difference[] all = ApplyCommand.send(
-                cluster, ApplicationApi.DIFF, new ApplicationApi.File(read(file.path())), file.path());
-        output.print(() -> all, () -> Stream.of(all).forEach(this::print));
-    }
-
-    private void print(ApplicationApi.Difference difference) {
-        screen.print(Text.printable(difference.verb().word() + " " + difference.label()
-                + (difference.deletesData() ? " (only with --delete-data)" : "")));
-        difference.values().forEach(line -> screen.print("  " + Text.printable(line)));
+                cluster,
+                ApplicationApi.DIFF,
+                new ApplicationApi.File(ApplyCommand.upload(
+                        context,
+                        read(file.path()),
+                        new LocalFiles(file.path(), cluster, screen, false, _ -> Optional.empty()))),
+                file.path());
+        output.print(
+                () -> all,
+                () -> Stream.of(all)
+                        .flatMap(ApplicationApi.Difference::lines)
+                        .map(Text::printable)
+                        .forEach(screen::print));
     }
 }

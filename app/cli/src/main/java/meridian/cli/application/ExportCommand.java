@@ -6,6 +6,7 @@ import meridian.command.ExitCode;
 import meridian.command.RemoteCommand;
 import meridian.node.application.ApplicationApi;
 import meridian.node.application.ApplicationFile;
+import meridian.node.application.RunFollower;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,7 +42,7 @@ public final class ExportCommand extends RemoteCommand {
     @Override
     protected void run(ClusterConnection cluster) {
         screen.print(ApplicationApi.EXPORT
-                .send(cluster.waiting(ApplyCommand.PLAN_TIMEOUT), new ApplicationApi.Export(name, all))
+                .send(cluster.waiting(RunFollower.TIMEOUT), new ApplicationApi.Export(name, all))
                 .text()
                 .stripTrailing());
     }

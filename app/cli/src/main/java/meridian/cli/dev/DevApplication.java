@@ -3,10 +3,11 @@ package meridian.cli.dev;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.InputStream;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.Collections;
 import java.util.Set;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Machine;
 import meridian.cli.Cli;
 import meridian.cli.ConfigProblems;
 import meridian.cli.local.Installation;
@@ -24,8 +25,9 @@ record DevApplication(Path file, Installation installation, Screen screen, Disk 
         Set<String> sections = sections();
         for (Component<?> component : installation.components()) {
             component.resources().stream()
-                    .filter(kind -> sections.contains(kind.section()))
-                    .forEach(kind -> kind.configureDev(configuration.withObjectProperty(component.name())));
+                    .filter(kind -> !Collections.disjoint(sections, kind.sections()))
+                    .forEach(kind -> kind.configureDev(
+                            configuration, file.toAbsolutePath().normalize().resolveSibling("")));
         }
     }
 
@@ -37,14 +39,20 @@ record DevApplication(Path file, Installation installation, Screen screen, Disk 
         }
     }
 
-    /** Without the environment, whose credentials are for another cluster. */
+    /** It gets the environment for its secrets, but not the settings and the credentials, which are for another cluster. */
     void apply(DevPlan plan) {
         String[] arguments = {
             "apply", file.toString(), "--dev", "--data", plan.folder().toString()
         };
         Screen messages = new Screen(screen.err(), screen.err(), screen.command());
         int code = Cli.commandLine(
-                        installation, messages, InputStream.nullInputStream(), disk, _ -> Optional.empty(), arguments)
+                        installation,
+                        messages,
+                        InputStream.nullInputStream(),
+                        disk,
+                        name -> Machine.variable(name)
+                                .filter(_ -> !name.matches("(MERIDIAN|ETCDCTL)_.*|HOME|XDG_CONFIG_HOME")),
+                        arguments)
                 .execute(arguments);
         if (code != ExitCode.OK) {
             throw new Failure("Failed to apply " + file + ".");

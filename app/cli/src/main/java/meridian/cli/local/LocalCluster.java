@@ -166,9 +166,7 @@ public record LocalCluster(Path folder, Disk disk, boolean filesAreOurs, List<Lo
             Optional<Certificates> certificates,
             List<Component<?>> components,
             Disk disk) {
-        if (certificates.isEmpty()) {
-            createSecret(folder, disk);
-        }
+        createSecret(folder, disk);
         Map<Path, byte[]> files = new LinkedHashMap<>();
         for (NodeFile.Place place : places) {
             NodeFile file = NodeFile.write(settings, place, places, folder, certificates, components);
@@ -186,11 +184,13 @@ public record LocalCluster(Path folder, Disk disk, boolean filesAreOurs, List<Lo
     }
 
     /**
-     * Creates the peer secret, which keeps other local users from impersonating a node. Its folder is made owner-only
-     * first.
+     * Creates the peer secret, which keeps other local users from impersonating a node, and from which they derive keys. An existing one is kept. Its folder is made owner-only first.
      */
     public static void createSecret(Path folder, Disk disk) {
         Path file = NodeFile.secret(folder);
+        if (disk.exists(file)) {
+            return;
+        }
         Path hidden = file.resolveSibling("");
         disk.createPrivateFolder(hidden);
         Randomness randomness = Machine.randomness();

@@ -56,10 +56,8 @@ public record NodeFile(String id, String yaml) {
             place.delays()
                     .forEach((to, delay) -> section(section(file, "links").put("shaping-allowed", true), "delays")
                             .put(to, delay.toMillis() + "ms"));
-            certificates.ifPresentOrElse(
-                    given -> secure(file, place.id(), given, components),
-                    () -> section(file, "peer")
-                            .put("secret-file", secret(folder).toString()));
+            certificates.ifPresent(given -> secure(file, place.id(), given, components));
+            section(file, "peer").put("secret-file", secret(folder).toString());
             String scheme = file.path("client").has("tls") ? "https://" : "http://";
             ArrayNode members = section(file, "cluster").putArray("members");
             places.forEach(each -> members.addObject()

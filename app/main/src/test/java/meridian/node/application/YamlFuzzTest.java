@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.edge.GatewayConfig;
@@ -47,7 +48,8 @@ class YamlFuzzTest extends FuzzTarget {
 
     /** The steps of {@link ApplyPlan} that need no cluster. */
     private static void readApplication(String yaml) {
-        ApplicationFile file = new ApplicationFile(yaml, Components.ALL, SITES, false);
+        ApplicationFile file =
+                new ApplicationFile(yaml, Components.ALL, SITES, "eu", Inventory.of(Optional.empty()), false);
         ApplicationFile.kindsAndRole(Components.ALL)
                 .forEach(kind -> file.declarations(kind).forEach(each -> {
                     kind.nameProblem(each.name());

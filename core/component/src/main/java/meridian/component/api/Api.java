@@ -48,6 +48,7 @@ public final class Api {
     private final CallQuotas quotas;
     private final ClusterLocks locks;
     private volatile PortCheck ports = (_, _) -> Optional.empty();
+    private volatile Optional<ResourceHandler<?, ?>> releases = Optional.empty();
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
     private final Map<String, ResourceHandler<?, ?>> resources = new ConcurrentSkipListMap<>();
     private final Map<String, ApiCall<?, ?>> calls = new ConcurrentSkipListMap<>();
@@ -117,6 +118,11 @@ public final class Api {
         add("DELETE " + all + "/" + ApiCall.NAME, List.of(), handler::delete);
     }
 
+    /** Adds the part of application files that has no endpoints of its own. */
+    public void serveReleases(Releases<?> resource) {
+        releases = Optional.of(handlerOf(resource));
+    }
+
     /** Returns a handler that has no endpoints. */
     public <S, T> ResourceHandler<S, T> handlerOf(Resource<S, T> resource) {
         return new ResourceHandler<>(resource, node, locks, (wanted, open) -> ports.problem(wanted, open));
@@ -124,7 +130,9 @@ public final class Api {
 
     /** Returns nothing if the kind's component does not run on this node. */
     public Optional<ResourceHandler<?, ?>> find(ResourceKind<?, ?> kind) {
-        return Optional.ofNullable(resources.get(kind.plural()));
+        return kind.content() == ResourceKind.Content.RELEASE
+                ? releases
+                : Optional.ofNullable(resources.get(kind.plural()));
     }
 
     /** Returns why the nodes cannot listen on a port of a resource, given those that it has already. */

@@ -62,6 +62,11 @@ public interface Resource<S, T> {
                 .toList();
     }
 
+    /** Returns itself if it is {@link Releases}. */
+    default Optional<Releases<S>> releases() {
+        return Optional.empty();
+    }
+
     default Optional<Quota> quota() {
         return Optional.empty();
     }

@@ -2,6 +2,7 @@ package meridian.component.api;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,9 @@ public abstract class ResourceKind<S, T> {
         /** It is only a definition, which {@code apply} deletes when it leaves the file. */
         STATELESS,
         /** It is a definition of which an application has one, with the application's name. */
-        SINGLE
+        SINGLE,
+        /** As {@link #SINGLE}, but its keys are sections of the file, and its resource is {@link Releases}. */
+        RELEASE
     }
 
     /** The status of a resource about which there is nothing to observe. */
@@ -110,6 +113,29 @@ public abstract class ResourceKind<S, T> {
         return plural;
     }
 
+    /** Returns the keys at the top of application files that it reads. */
+    public final List<String> sections() {
+        return content() == Content.RELEASE
+                ? schema().path("properties")
+                        .propertyStream()
+                        .map(Map.Entry::getKey)
+                        .toList()
+                : List.of(section());
+    }
+
+    /** Returns whether an application has one resource of the kind, with the application's name. */
+    public final boolean isSingle() {
+        return content() == Content.SINGLE || content() == Content.RELEASE;
+    }
+
+    /**
+     * Runs in the command that sends an application file. It uploads the local files that its sections name, and returns a text in which
+     * they name the uploads instead. The text may be invalid.
+     */
+    public String upload(String yaml, LocalFiles files) {
+        return yaml;
+    }
+
     /** Returns why no resource can be created with this name. */
     public Optional<String> nameProblem(String name) {
         return Optional.empty();
@@ -164,8 +190,12 @@ public abstract class ResourceKind<S, T> {
         return false;
     }
 
-    /** Adds what its resources need to the component's section of a development node that only this machine reaches. */
-    public void configureDev(ObjectNode section) {}
+    /**
+     * Adds what its resources need to the configuration of a development node that only this machine reaches.
+     *
+     * @param folder of the application file
+     */
+    public void configureDev(ObjectNode configuration, Path folder) {}
 
     /** Returns a resource's id in an application, such as {@code topics/orders}. */
     public final String id(String name) {
@@ -174,7 +204,7 @@ public abstract class ResourceKind<S, T> {
 
     /** Returns a resource's name in messages, such as {@code topic "orders"}. */
     public final String label(String name) {
-        return (content() == Content.SINGLE ? plural + " of" : noun) + " \"" + name + "\"";
+        return (isSingle() ? plural + " of" : noun) + " \"" + name + "\"";
     }
 
     /** Returns the keys of a spec that the API returns, in the form of {@link YamlTree#content}. */

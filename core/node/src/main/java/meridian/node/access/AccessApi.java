@@ -89,7 +89,7 @@ public record AccessApi(NodeContext node) {
         }
     }
 
-    private boolean commit(Request request, String action, String target, AccessChange change) {
+    public boolean commit(Request request, String action, String target, AccessChange change) {
         request.audited(action, target, () -> call(request, target, accounts -> accounts.change(change)));
         return true;
     }

@@ -1,10 +1,12 @@
 package meridian.node.application;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.component.Component;
 import meridian.component.ResourceKinds;
@@ -30,6 +32,13 @@ final class AccountKind extends ResourceKind<AccountKind.Spec, ResourceKind.NoSt
         super("role", "role", "", NoStatus.class);
         this.kinds = ResourceKinds.of(components.stream());
         this.implied = implied;
+    }
+
+    /** Returns a new list with the grants that every application has. */
+    static List<String> defaults(List<Component<?>> components, String application) {
+        return components.stream()
+                .flatMap(each -> each.applicationGrants(application).stream())
+                .collect(Collectors.toCollection(ArrayList::new));
     }
 
     @Override

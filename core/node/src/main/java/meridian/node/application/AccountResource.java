@@ -4,9 +4,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import meridian.access.Access;
+import meridian.access.AccessChange;
 import meridian.access.Permission;
 import meridian.component.NodeContext;
 import meridian.component.api.Change;
+import meridian.component.api.Releases;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.component.api.ResourceKind;
@@ -14,19 +16,18 @@ import meridian.node.access.AccessApi;
 import meridian.node.access.RoleKind;
 import meridian.server.Refusal;
 
-/** An application's role, and its user, which has no password. Every application has them. */
+/** An application's role, and its user, which has no password. Every application has them, and may have a second pair that deploys it. */
 record AccountResource(NodeContext node, AccountKind kind)
         implements Resource<AccountKind.Spec, ResourceKind.NoStatus> {
-    private static final String PREFIX = "app-";
 
-    /** Returns the name of the application's user and role. */
-    static String accountOf(String application) {
-        return PREFIX + application;
+    /** Returns the name of the user and the role that may deploy the application. */
+    static String deployerOf(String application) {
+        return "deploy-" + application;
     }
 
     /** Refuses permissions that a file can neither show nor revoke. */
     static void requireNoOtherPermissions(Access access, String application) {
-        String account = accountOf(application);
+        String account = ApplicationFile.accountOf(application);
         Refusal.unless(
                 access.user(account).stream()
                         .flatMap(user -> user.roles().stream())
@@ -58,7 +59,7 @@ record AccountResource(NodeContext node, AccountKind kind)
     @Override
     public Optional<AccountKind.Spec> find(String name) {
         Access access = node.access().state();
-        String account = accountOf(name);
+        String account = ApplicationFile.accountOf(name);
         return access.user(account)
                 .filter(user -> user.roles().contains(account))
                 .map(_ -> new AccountKind.Spec(permissions(access, account).stream()
@@ -76,7 +77,7 @@ record AccountResource(NodeContext node, AccountKind kind)
     @Override
     public void apply(Request request, Change<AccountKind.Spec> change) {
         AccessApi access = new AccessApi(node);
-        String account = accountOf(change.name());
+        String account = ApplicationFile.accountOf(change.name());
         access.setGrants(
                 request,
                 account,
@@ -90,8 +91,35 @@ record AccountResource(NodeContext node, AccountKind kind)
         }
     }
 
+    /** Keeps the grants that root has added. */
+    void createDeployer(Request request, String application) {
+        AccessApi access = new AccessApi(node);
+        String account = deployerOf(application);
+        Optional<Access.User> user = node.access().state().user(account);
+        Refusal.unless(
+                user.stream().flatMap(each -> each.roles().stream()).allMatch(account::equals),
+                "User " + account + " has other roles than its own: revoke them.");
+        access.setGrants(
+                request, account, List.of(), List.of(parse("readwrite " + Releases.PERMISSION + " " + application)));
+        if (user.isEmpty()) {
+            access.call(request, account, accounts -> accounts.addUser(account, ""));
+        }
+        if (user.filter(each -> !each.roles().isEmpty()).isEmpty()) {
+            access.grantRole(request, account, account);
+        }
+    }
+
+    /** Deletes the users of the application, and so their tokens, and its roles. */
     @Override
     public void delete(Request request, String name) {
-        throw new IllegalStateException("Every application file declares its role");
+        AccessApi access = new AccessApi(node);
+        for (String account : List.of(ApplicationFile.accountOf(name), deployerOf(name))) {
+            if (node.access().state().user(account).isPresent()) {
+                access.commit(request, "Users/delete", account, new AccessChange.DeleteUser(account));
+            }
+            if (node.access().state().role(account).isPresent()) {
+                access.commit(request, "Roles/delete", account, new AccessChange.DeleteRole(account));
+            }
+        }
     }
 }

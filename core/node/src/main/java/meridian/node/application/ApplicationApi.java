@@ -4,9 +4,10 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.command.ApiCall;
 
-/** The endpoints for application files. They are for root. */
+/** The endpoints for application files. They are for root, and for users with a permission on an application. */
 public final class ApplicationApi {
     public static final ApiCall<ApiCall.None, Application[]> LIST =
             ApiCall.of("GET applications", "Lists the applications, with their resources.", Application[].class);
@@ -20,6 +21,15 @@ public final class ApplicationApi {
             Apply.class,
             Started.class);
 
+    public static final ApiCall<Delete, Started> DELETE = new ApiCall<>(
+            "POST applications/{name}/delete",
+            "Begins a run that deletes an application. It has succeeded when the application's runs are no longer found.",
+            Delete.class,
+            Started.class);
+    public static final ApiCall<String, Account> DEPLOYER = ApiCall.named(
+            "POST applications/{name}/deployer",
+            "Creates the user whose tokens may deploy an application, unless it exists.",
+            Account.class);
     public static final ApiCall<String, Run[]> RUNS = ApiCall.named(
             "GET applications/{name}/runs", "Returns the last runs of `apply`, the newest first.", Run[].class);
 
@@ -60,6 +70,12 @@ public final class ApplicationApi {
             @JsonPropertyDescription("Ignore the file's placement, for a single development node.")
             boolean dev) {}
 
+    public record Delete(
+            String name,
+
+            @JsonPropertyDescription("Keep the resources that hold data. They then belong to no application.")
+            boolean keepData) {}
+
     public record Export(
             String name,
 
@@ -71,7 +87,14 @@ public final class ApplicationApi {
      *
      * @param values the removed ones begin with a minus, and the added ones with a plus
      */
-    public record Difference(Verb verb, String resource, String label, boolean deletesData, List<String> values) {}
+    public record Difference(Verb verb, String resource, String label, boolean deletesData, List<String> values) {
+        /** Returns it as {@code diff} prints it. */
+        public Stream<String> lines() {
+            return Stream.concat(
+                    Stream.of(verb.word() + " " + label + (deletesData ? " (only with --delete-data)" : "")),
+                    values.stream().map(line -> "  " + line));
+        }
+    }
 
     public enum Verb {
         ADOPT,
@@ -85,13 +108,13 @@ public final class ApplicationApi {
         }
     }
 
-    /** @param steps what each step will have done */
-    public record Started(String name, String run, List<String> steps) {}
+    /** @param steps what each step will have done; empty for one that has nothing to report */
+    public record Started(String name, String run, List<String> steps, boolean deletes) {}
 
     /**
      * @param node where it runs
      * @param done the number of its steps that have succeeded
-     * @param activity what the current step is waiting for, or why it has failed
+     * @param activity what the current step is waiting for, or why it has failed; at the end, the result
      */
     public record Run(String id, String node, State state, int done, int steps, String activity) {
         Run with(State next, int nowDone, String nowActivity) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Splits an application file into the declarations of its resources. */
 public final class ApplicationFile {
-    private static final Kind<String> NAME =
+    public static final Kind<String> NAME =
             Kind.of("a name of up to 26 lower-case letters, digits and dashes", "shop", text -> {
                 Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
                 return text;
@@ -37,46 +37,87 @@ public final class ApplicationFile {
     private final List<Site> sites;
     private final boolean singleNode;
     private final FileProblems problems;
-    private final Header header;
+    private final String name;
+    private final VoterPlacement placement;
     private final boolean hasValidName;
     private final boolean hasValidPlacement;
 
-    private record Header(String name, VoterPlacement placement) {
+    private record Header(String name, Optional<String> home, Optional<Survival> survival) {
         static Header read(Fields fields, List<ResourceKind<?, ?>> kinds) {
             // Listed here so that a misspelled section gets a suggestion.
-            kinds.forEach(kind -> fields.optional(kind.section(), Kinds.TEXT, ""));
+            kinds.forEach(kind -> kind.sections().forEach(section -> fields.optional(section, Kinds.TEXT, "")));
             return new Header(
                     fields.required("name", NAME, "The application's name."),
-                    new VoterPlacement(
-                            fields.required(Declaration.HOME, Kinds.NAME, "The region of its leaders and primaries."),
-                            fields.required(
-                                    Declaration.SURVIVE, Declaration.SURVIVAL, "The failure that it survives.")));
+                    fields.optional(
+                            Declaration.HOME,
+                            Kinds.NAME,
+                            "The region of its leaders and primaries (default: as it is, or at first the node's)."),
+                    fields.optional(
+                            Declaration.SURVIVE,
+                            Declaration.SURVIVAL,
+                            "The failure that it survives (default: as it is, or at first the best)."));
         }
     }
 
-    /** @param singleNode whether to ignore the file's placement */
-    ApplicationFile(String yaml, List<Component<?>> components, List<Site> sites, boolean singleNode) {
+    /**
+     * @param region of the node that has received it
+     * @param singleNode whether to ignore the file's placement
+     */
+    ApplicationFile(
+            String yaml,
+            List<Component<?>> components,
+            List<Site> sites,
+            String region,
+            Inventory inventory,
+            boolean singleNode) {
         List<ResourceKind<?, ?>> kinds = kindsAndRole(components);
         this.problems = new FileProblems(yaml);
         YamlTree tree = problems.file();
         this.content = tree.content();
         this.sites = sites;
         this.singleNode = singleNode;
-
         Map<String, Object> top = tree.content();
-        kinds.forEach(kind -> top.remove(kind.section()));
+        kinds.forEach(kind -> kind.sections().forEach(top::remove));
         String excerpt = YamlTree.write(top);
         Draft<Header> given = ConfigFile.draftUntrusted(excerpt, fields -> Header.read(fields, kinds));
         problems.attempt(List.of(), excerpt, given::orThrow);
-        VoterPlacement placement = singleNode || !given.isValid(Declaration.HOME)
+        this.name = String.valueOf(top.get("name"));
+        Optional<Application> current = inventory.find(name);
+        String home =
+                given.value().home.or(() -> current.map(Application::home)).orElse(region);
+        this.placement = singleNode || !given.isValid(Declaration.HOME)
                 ? new VoterPlacement(sites.getFirst().region(), Survival.NONE)
-                : given.value().placement;
+                : new VoterPlacement(
+                        home,
+                        given.value()
+                                .survival
+                                .or(() -> current.map(each -> Survival.parse(each.survive())))
+                                .orElse(bestSurvival(home, sites)));
         Optional<String> lack = placement.lack(sites);
         lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
-        this.header = new Header(String.valueOf(top.get("name")), placement);
         this.hasValidName = given.isValid("name");
         this.hasValidPlacement =
                 lack.isEmpty() && given.isValid(Declaration.HOME) && given.isValid(Declaration.SURVIVE);
+        if (hasValidName && current.isEmpty()) {
+            inventory
+                    .sharingPrefixWith(name)
+                    .ifPresent(other -> problems.add(
+                            List.of("name"),
+                            "an application owns the names that begin with its own and a dash, so this one would overlap with \""
+                                    + other + "\""));
+        }
+    }
+
+    /** Returns the name of an application's user and role. */
+    public static String accountOf(String application) {
+        return "app-" + application;
+    }
+
+    static Survival bestSurvival(String home, List<Site> sites) {
+        return Stream.of(Survival.REGION, Survival.ZONE)
+                .filter(each -> new VoterPlacement(home, each).lack(sites).isEmpty())
+                .findFirst()
+                .orElse(Survival.NONE);
     }
 
     static List<ResourceKind<?, ?>> kindsOf(List<Component<?>> components) {
@@ -94,26 +135,30 @@ public final class ApplicationFile {
         ObjectNode schema = Description.of(fields -> Header.read(fields, kinds), "Meridian application");
         for (ResourceKind<?, ?> kind : kinds) {
             ObjectNode one = kind.schema().without("$schema");
-            schema.withObjectProperty("properties")
-                    .set(
-                            kind.section(),
-                            isSingle(kind)
-                                    ? one
-                                    : Json.object().put("type", "object").set("additionalProperties", one));
+            ObjectNode sections = schema.withObjectProperty("properties");
+            if (kind.content() == ResourceKind.Content.RELEASE) {
+                sections.setAll(one.withObjectProperty("properties"));
+            } else {
+                sections.set(
+                        kind.section(),
+                        kind.isSingle()
+                                ? one
+                                : Json.object().put("type", "object").set("additionalProperties", one));
+            }
         }
         return schema;
     }
 
-    static boolean isSingle(ResourceKind<?, ?> kind) {
-        return kind.content() == ResourceKind.Content.SINGLE;
-    }
-
     static List<String> path(ResourceKind<?, ?> kind, String name) {
-        return isSingle(kind) ? List.of(kind.section()) : List.of(kind.section(), name);
+        return switch (kind.content()) {
+            case RELEASE -> List.of();
+            case SINGLE -> List.of(kind.section());
+            case DATA, STATELESS -> List.of(kind.section(), name);
+        };
     }
 
     String name() {
-        return header.name;
+        return name;
     }
 
     FileProblems problems() {
@@ -131,34 +176,46 @@ public final class ApplicationFile {
     }
 
     Application application(Set<String> resources) {
-        return new Application(
-                header.name,
-                header.placement.home(),
-                header.placement.survival().word(),
-                resources);
+        return new Application(name, placement.home(), placement.survival().word(), resources);
     }
 
     List<Declaration> declarations(ResourceKind<?, ?> kind) {
+        if (kind.content() == ResourceKind.Content.RELEASE) {
+            return List.of(new Declaration(name, sections(kind), placement, sites, false));
+        }
         Object value = content.get(kind.section());
-        if (isSingle(kind)) {
-            return value == null && !(kind instanceof AccountKind)
-                    ? List.of()
-                    : List.of(declare(kind, header.name, value));
+        if (kind.isSingle()) {
+            return value == null && !(kind instanceof AccountKind) ? List.of() : List.of(declare(kind, name, value));
         }
         return group(List.of(kind.section()), value).entrySet().stream()
                 .map(each -> declare(kind, each.getKey(), each.getValue()))
                 .toList();
     }
 
+    private Map<String, Object> sections(ResourceKind<?, ?> kind) {
+        Map<String, Object> sections = new LinkedHashMap<>(content);
+        sections.keySet().retainAll(kind.sections());
+        if (singleNode) {
+            sections.forEach((section, all) -> group(List.of(section), all)
+                    .values()
+                    .forEach(each -> {
+                        if (each instanceof Map<?, ?> settings) {
+                            settings.keySet().removeAll(PLACEMENT_KEYS);
+                        }
+                    }));
+        }
+        return sections;
+    }
+
     private Declaration declare(ResourceKind<?, ?> kind, String name, @Nullable Object value) {
         Map<String, Object> settings = group(path(kind, name), value);
-        if (!isSingle(kind) && settings.keySet().remove("name")) {
+        if (!kind.isSingle() && settings.keySet().remove("name")) {
             problems.add(YamlTree.append(path(kind, name), "name"), "its key is its name: remove the key name");
         }
         if (singleNode) {
             settings.keySet().removeAll(PLACEMENT_KEYS);
         }
-        return new Declaration(name, settings, header.placement, sites, false);
+        return new Declaration(name, settings, placement, sites, false);
     }
 
     private Map<String, Object> group(List<String> path, @Nullable Object value) {

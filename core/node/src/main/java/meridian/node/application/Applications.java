@@ -4,22 +4,31 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.access.Permission.Action;
 import meridian.cluster.JsonRow;
+import meridian.cluster.SystemState;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.api.Api;
 import meridian.component.api.ClusterLocks;
 import meridian.component.api.Declaration;
+import meridian.component.api.Denials;
 import meridian.component.api.Endpoints;
+import meridian.component.api.Releases;
 import meridian.component.api.Request;
+import meridian.component.api.ResourceHandler;
+import meridian.component.api.ResourceKind;
 import meridian.node.NodeConfig;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.node.application.ApplicationApi.Run;
@@ -40,55 +49,124 @@ public final class Applications implements AutoCloseable {
 
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(2);
     private static final int RUNS_KEPT = 10;
-    private static final String CONTINUE = " Run apply again to continue.";
+    private static final String CONTINUE = " Run the command again to continue.";
 
     private final NodeContext node;
     private final PortCheck ports;
     private final JsonRow<Application[]> row;
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("apply-"));
 
-    /** @param action receives the consumer of what it is waiting for */
-    private record Step(String done, String failed, Consumer<Consumer<String>> action) {}
+    /**
+     * @param failed turns the message of an error into a sentence
+     * @param action receives the consumer of what it is waiting for, and returns a result for the user, or an empty text
+     */
+    private record Step(String done, UnaryOperator<String> failed, Function<Consumer<String>, String> action) {
+        static Step note(String text) {
+            return new Step(text, UnaryOperator.identity(), _ -> "");
+        }
+
+        static Step of(ApplicationApi.Verb verb, String label, Consumer<Consumer<String>> work) {
+            return new Step(
+                    verb.word() + "d " + label + ".",
+                    error ->
+                            "Failed to " + verb.word().toLowerCase(Locale.ROOT) + " " + label + ": " + error + CONTINUE,
+                    waits -> {
+                        work.accept(waits);
+                        return "";
+                    });
+        }
+    }
 
     public Applications(NodeContext node, NodeConfig config) {
         this.node = node;
         this.ports = new PortCheck(node, config);
         node.api().checkPortsWith((wanted, open) -> new DeclaredPorts(ports).add(wanted.path(), wanted, open));
-        this.row = new JsonRow<>(node.state(), "all", Application[].class);
+        this.row = inventoryRow(node.state());
+    }
+
+    private static JsonRow<Application[]> inventoryRow(SystemState state) {
+        return new JsonRow<>(state, "all", Application[].class);
+    }
+
+    /** Returns whether this node's replica has the application. Any component may call it. */
+    public static boolean exists(NodeContext node, String name) {
+        return Inventory.of(inventoryRow(new SystemState(node.group(), NAME)).get())
+                .find(name)
+                .isPresent();
     }
 
     /** Call it after the components have started, since a plan needs their resources. */
     public Applications register() {
-        Endpoints api = node.api().forRoot();
-        api.read(ApplicationApi.LIST, (_, _) -> inventory().applications().toArray(Application[]::new));
-        api.read(
+        node.api()
+                .forAllUsers()
+                .read(
+                        ApplicationApi.LIST,
+                        (request, _) -> inventory().applications().stream()
+                                .filter(each -> request.may(Releases.PERMISSION, Action.READ, each.name()))
+                                .toArray(Application[]::new));
+
+        Endpoints deployers = node.api().forUsersOf(Releases.PERMISSION);
+        deployers.read(
                 ApplicationApi.DIFF,
-                (request, file) -> plan(request, parse(file.text(), false)).changes().stream()
+                (request, file) -> plan(request, parse(request, file.text(), false)).changes().stream()
                         .flatMap(ResourceChange::differences)
                         .toArray(ApplicationApi.Difference[]::new));
-        api.audited(ApplicationApi.APPLY, this::apply);
-        api.read(ApplicationApi.RUNS, (_, name) -> runs(name));
-        api.read(
-                ApplicationApi.EXPORT,
-                (_, wanted) -> new ApplicationApi.File(new Export(node, inventory(), wanted).text()));
-        api.read(ApplicationApi.ACCOUNT, (_, name) -> {
-            if (inventory().find(name).isEmpty()) {
-                throw Refusal.notFound("application", name);
+        deployers.audited(ApplicationApi.APPLY, this::apply);
+        deployers.read(ApplicationApi.RUNS, (request, name) -> {
+            request.require(Releases.PERMISSION, Action.READ, name);
+            return runs(name);
+        });
+        deployers.read(ApplicationApi.EXPORT, (request, wanted) -> {
+            request.require(Releases.PERMISSION, Action.WRITE, wanted.name());
+            if (wanted.all() || inventory().find(wanted.name()).isEmpty()) {
+                request.requireRoot(wanted.name());
             }
+            return new ApplicationApi.File(new Export(node, inventory(), wanted).text());
+        });
+
+        Endpoints root = node.api().forRoot();
+        root.audited(ApplicationApi.DELETE, this::delete);
+        root.audited(ApplicationApi.DEPLOYER, (request, name) -> {
+            var _ = require(name);
+            accounts().createDeployer(request, name);
+            return new ApplicationApi.Account(
+                    AccountResource.deployerOf(name), node.access().state().enabled());
+        });
+        root.read(ApplicationApi.ACCOUNT, (_, name) -> {
+            var _ = require(name);
             AccountResource.requireNoOtherPermissions(node.access().state(), name);
             return new ApplicationApi.Account(
-                    AccountResource.accountOf(name), node.access().state().enabled());
+                    ApplicationFile.accountOf(name), node.access().state().enabled());
         });
         return this;
+    }
+
+    private Application require(String name) {
+        return inventory().find(name).orElseThrow(() -> Refusal.notFound("application", name));
+    }
+
+    private AccountResource accounts() {
+        return new AccountResource(node, new AccountKind(node.report().components(), List.of()));
     }
 
     private Inventory inventory() {
         return Inventory.of(row.get());
     }
 
-    private ApplicationFile parse(String text, boolean singleNode) {
-        return new ApplicationFile(
-                text, node.report().components(), Declaration.awaitSites(node.cluster()), singleNode);
+    private ApplicationFile parse(Request request, String text, boolean singleNode) {
+        ApplicationFile file = new ApplicationFile(
+                text,
+                node.report().components(),
+                Declaration.awaitSites(node.cluster()),
+                node.cluster().self().region(),
+                inventory(),
+                singleNode);
+        String name = file.hasValidName() ? file.name() : "";
+        request.require(Releases.PERMISSION, Action.WRITE, name);
+        if (inventory().find(name).isEmpty()) {
+            request.requireRoot(name);
+        }
+        return file;
     }
 
     private ApplyPlan plan(Request request, ApplicationFile file) {
@@ -96,29 +174,94 @@ public final class Applications implements AutoCloseable {
     }
 
     private ApplicationApi.Started apply(Request request, ApplicationApi.Apply options) {
-        ApplicationFile file = parse(options.text(), options.dev());
-        String name = file.hasValidName() ? file.name() : "";
-        request.requireRoot(name);
-        ClusterLocks.Lock lock = node.api().locks().acquire("application \"" + name + "\"", LOCK_TIMEOUT);
-        boolean started = false;
-        try {
-            node.state().catchUp();
+        ApplicationFile file = parse(request, options.text(), options.dev());
+        return start(file.hasValidName() ? file.name() : "", false, () -> {
             ApplyPlan plan = plan(request, file);
             List<Step> steps = steps(plan, request, options);
             // Claimed before they are created and released after they are deleted, so that an interruption leaves no
             // orphan.
             change(plan.application(), Set::addAll);
+            return steps;
+        });
+    }
+
+    /** Stops the services first, and removes the name last, so that an interrupted deletion can be continued. */
+    private ApplicationApi.Started delete(Request request, ApplicationApi.Delete options) {
+        String name = options.name();
+        request.require(name, Denials.ofOwner(request.user(), "deleting an application"));
+        return start(name, true, () -> {
+            Application application = require(name);
+            List<Step> steps = new ArrayList<>();
+            for (ResourceKind<?, ?> kind :
+                    ApplicationFile.kindsOf(node.report().components()).reversed()) {
+                for (String resource :
+                        ApplyPlan.namesOf(kind, application.resources()).toList()) {
+                    ResourceHandler<?, ?> handler = node.api()
+                            .find(kind)
+                            .orElseThrow(() -> new Refusal(node.locality().id() + " does not run the component for "
+                                    + kind.label(resource) + "."));
+                    steps.add(
+                            kind.content() == ResourceKind.Content.DATA && options.keepData()
+                                    ? Step.note("Kept " + kind.label(resource) + ".")
+                                    : Step.of(
+                                            ApplicationApi.Verb.DELETE,
+                                            kind.label(resource),
+                                            _ -> delete(request, handler, resource)));
+                }
+            }
+            steps.add(Step.of(
+                    ApplicationApi.Verb.DELETE,
+                    "the users and roles of \"" + name + "\"",
+                    _ -> accounts().delete(request, name)));
+            return steps;
+        });
+    }
+
+    private static void delete(Request request, ResourceHandler<?, ?> handler, String name) {
+        if (handler.resource() instanceof Releases<?> releases) {
+            releases.delete(request, name);
+        } else if (handler.resource().find(name).isPresent()) {
+            handler.delete(request, name);
+        }
+    }
+
+    /** @param planner runs with the application's lock */
+    private ApplicationApi.Started start(String name, boolean deletes, Supplier<List<Step>> planner) {
+        ClusterLocks.Lock lock = node.api().locks().acquire("application \"" + name + "\"", LOCK_TIMEOUT);
+        boolean started = false;
+        try {
+            node.state().catchUp();
+            List<Step> steps = planner.get();
             Run run = new Run(Long.toString(lock.id()), node.locality().id(), State.RUNNING, 0, steps.size(), "");
             save(name, run);
-            var _ = Tasks.run(() -> execute(name, run, steps, lock), threads);
+            var _ = Tasks.run(
+                    () -> {
+                        try (lock) {
+                            execute(name, run, steps, lock).ifPresent(result -> {
+                                if (deletes) {
+                                    forget(name);
+                                } else {
+                                    save(name, run.with(State.SUCCEEDED, steps.size(), result));
+                                }
+                            });
+                        }
+                    },
+                    threads);
             started = true;
             return new ApplicationApi.Started(
-                    name, run.id(), steps.stream().map(Step::done).toList());
+                    name, run.id(), steps.stream().map(Step::done).toList(), deletes);
         } finally {
             if (!started) {
                 lock.close();
             }
         }
+    }
+
+    private void forget(String name) {
+        node.state().update(txn -> {
+            row.put(txn, Inventory.of(row.get(txn)).without(name));
+            runsOf(name).delete(txn);
+        });
     }
 
     private List<Step> steps(ApplyPlan plan, Request request, ApplicationApi.Apply options) {
@@ -130,53 +273,69 @@ public final class Applications implements AutoCloseable {
                 differing.isEmpty() || options.overwrite(),
                 "The cluster already has " + Formats.list(differing)
                         + " with other settings. See them with diff, then correct the file or add --overwrite. Nothing was changed.");
+        List<String> differences = plan.changes().stream()
+                .flatMap(ResourceChange::differences)
+                .filter(each -> !each.deletesData() || options.deleteData())
+                .flatMap(ApplicationApi.Difference::lines)
+                .toList();
         List<Step> steps = new ArrayList<>();
         for (ResourceChange<?> change : plan.changes()) {
             String label = change.label();
             if (change.deletesData() && !options.deleteData()) {
-                steps.add(new Step(
-                        "Kept " + label + ", which the file no longer has: --delete-data deletes it.", "", _ -> {}));
+                steps.add(Step.note("Kept " + label + ", which the file no longer has: --delete-data deletes it."));
                 continue;
             }
+            request.require(change.name(), change.denial(request.user()));
             if (change.adopts()) {
-                steps.add(new Step("Adopted " + label + ".", "", _ -> {}));
+                steps.add(Step.note("Adopted " + label + "."));
             }
-            if (change.isNeeded() || change.wanted().isEmpty()) {
-                String verb = change.verb().word();
+            if (change.isRelease()) {
                 steps.add(new Step(
-                        verb + "d " + label + ".",
-                        "Failed to " + verb.toLowerCase(Locale.ROOT) + " " + label + ": ",
-                        waits -> {
-                            change.execute(request, plan.application(), waits);
-                            if (change.wanted().isEmpty()) {
-                                change(plan.application().with(Set.of(change.id())), Set::removeAll);
-                            }
-                        }));
+                        "",
+                        UnaryOperator.identity(),
+                        waits -> change.release(request, plan.application(), differences, waits)));
+            } else if (change.isNeeded() || change.wanted().isEmpty()) {
+                steps.add(Step.of(change.verb(), label, waits -> {
+                    change.execute(request, plan.application(), waits);
+                    if (change.wanted().isEmpty()) {
+                        change(plan.application().with(Set.of(change.id())), Set::removeAll);
+                    }
+                }));
             }
         }
         return steps;
     }
 
-    private void execute(String name, Run run, List<Step> steps, ClusterLocks.Lock lock) {
-        try (lock) {
-            for (int i = 0; i < steps.size(); i++) {
-                int done = i;
-                try {
-                    lock.requireHeld();
-                    steps.get(i).action.accept(activity -> save(name, run.with(State.RUNNING, done, activity)));
-                } catch (RuntimeException e) {
-                    Tasks.report(e);
-                    save(
-                            name,
-                            run.with(
-                                    State.FAILED,
-                                    done,
-                                    steps.get(i).failed + Api.errorOf(e).message() + CONTINUE));
-                    return;
-                }
-                save(name, run.with(State.RUNNING, done + 1, ""));
+    /** Returns the result, or nothing if a step has failed. */
+    private Optional<String> execute(String name, Run run, List<Step> steps, ClusterLocks.Lock lock) {
+        StringBuilder result = new StringBuilder();
+        for (int i = 0; i < steps.size(); i++) {
+            int done = i;
+            try {
+                lock.requireHeld();
+                result.append(steps.get(i)
+                        .action
+                        .apply(activity -> report(name, run.with(State.RUNNING, done, activity))));
+            } catch (RuntimeException e) {
+                Tasks.report(e);
+                save(
+                        name,
+                        run.with(
+                                State.FAILED,
+                                done,
+                                steps.get(i).failed.apply(Api.errorOf(e).message())));
+                return Optional.empty();
             }
-            save(name, run.with(State.SUCCEEDED, steps.size(), ""));
+            report(name, run.with(State.RUNNING, done + 1, ""));
+        }
+        return Optional.of(result.toString());
+    }
+
+    private void report(String name, Run progress) {
+        try {
+            save(name, progress);
+        } catch (SystemState.Unavailable _) {
+            // An election must not fail the run, and the next report replaces this one.
         }
     }
 

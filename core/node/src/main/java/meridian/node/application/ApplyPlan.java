@@ -1,6 +1,7 @@
 package meridian.node.application;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,7 +41,7 @@ final class ApplyPlan {
         SequencedMap<ResourceKind<?, ?>, List<Declaration>> sections = new LinkedHashMap<>();
         ApplicationFile.kindsOf(node.report().components())
                 .forEach(kind -> sections.put(kind, file.declarations(kind)));
-        List<String> grants = new ArrayList<>();
+        List<String> grants = AccountKind.defaults(node.report().components(), file.name());
         sections.forEach((kind, all) -> all.forEach(each -> grants.addAll(kind.grants(each.name()))));
         AccountResource role =
                 new AccountResource(node, new AccountKind(node.report().components(), grants));
@@ -82,9 +83,12 @@ final class ApplyPlan {
         return application;
     }
 
-    /** Returns one for each resource. Deletions come last, and in the reverse order, so that nothing is deleted while it is in use. */
+    /** Returns one for each resource. The release follows what it uses. Deletions come last, and in the reverse order, so that nothing is deleted while it is in use. */
     List<ResourceChange<?>> changes() {
-        return Stream.concat(declared.stream(), removed.reversed().stream()).toList();
+        return Stream.concat(
+                        declared.stream().sorted(Comparator.comparing(ResourceChange::isRelease)),
+                        removed.reversed().stream())
+                .toList();
     }
 
     /** Returns the names in those ids that are of this kind. */
@@ -117,7 +121,13 @@ final class ApplyPlan {
                         each.name(),
                         current,
                         parsed.map(spec -> resource.complete(spec, current)),
-                        inventory.resourcesOf(application.name()).contains(kind.id(each.name())));
+                        kind.content() == ResourceKind.Content.RELEASE
+                                || inventory.resourcesOf(application.name()).contains(kind.id(each.name())));
+                Optional<String> denial = change.denial(request.user());
+                if (denial.isPresent()) {
+                    file.problems().add(path, denial.get());
+                    continue;
+                }
                 checkClaims(path, each, change);
                 if (nameProblem.isEmpty() && file.hasValidPlacement()) {
                     checkSettings(path, each, change);

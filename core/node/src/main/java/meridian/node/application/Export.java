@@ -1,6 +1,5 @@
 package meridian.node.application;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,8 +8,6 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Site;
-import meridian.cluster.Survival;
-import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
 import meridian.component.api.Declaration;
 import meridian.component.api.Resource;
@@ -27,7 +24,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
         file.put(Declaration.HOME, application.home());
         file.put(Declaration.SURVIVE, application.survive());
-        List<String> implied = new ArrayList<>();
+        List<String> implied = AccountKind.defaults(node.report().components(), name);
         List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
         Set<String> parts = kinds.stream()
                 .filter(_ -> wanted.all())
@@ -45,8 +42,10 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 keys.remove(Declaration.SURVIVE, application.survive());
                 implied.addAll(kind.grants(resource));
             });
-            if (!resources.isEmpty()) {
-                file.put(kind.section(), ApplicationFile.isSingle(kind) ? resources.get(name) : resources);
+            if (kind.content() == ResourceKind.Content.RELEASE) {
+                resources.values().forEach(file::putAll);
+            } else if (!resources.isEmpty()) {
+                file.put(kind.section(), kind.isSingle() ? resources.get(name) : resources);
             }
         }
         AccountKind role = new AccountKind(node.report().components(), implied);
@@ -71,11 +70,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         }
         List<Site> sites = Declaration.awaitSites(node.cluster());
         String home = sites.getFirst().region();
-        Survival best = Stream.of(Survival.REGION, Survival.ZONE)
-                .filter(each -> new VoterPlacement(home, each).lack(sites).isEmpty())
-                .findFirst()
-                .orElse(Survival.NONE);
-        return new Application(wanted.name(), home, best.word(), Set.of());
+        return new Application(
+                wanted.name(), home, ApplicationFile.bestSurvival(home, sites).word(), Set.of());
     }
 
     private <S> Map<String, Map<String, Object>> read(Resource<S, ?> resource, Set<String> parts) {
@@ -89,7 +85,7 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                                         .isEmpty())
                 : ApplyPlan.namesOf(kind, inventory.resourcesOf(wanted.name()));
         Map<String, Map<String, Object>> found = new TreeMap<>();
-        names.filter(name -> !ApplicationFile.isSingle(kind) || name.equals(wanted.name()))
+        names.filter(name -> !kind.isSingle() || name.equals(wanted.name()))
                 .forEach(name -> resource.find(name).ifPresent(spec -> found.put(name, kind.keys(spec))));
         return found;
     }

@@ -20,6 +20,18 @@ record Inventory(List<Application> applications) {
         return applications.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
+    /** Returns an application whose prefix, such as {@code shop-}, would include names of this one, or the reverse. */
+    Optional<String> sharingPrefixWith(String name) {
+        return applications.stream()
+                .map(Application::name)
+                .filter(other -> other.startsWith(name + "-") || name.startsWith(other + "-"))
+                .findFirst();
+    }
+
+    Application[] without(String name) {
+        return applications.stream().filter(each -> !each.name().equals(name)).toArray(Application[]::new);
+    }
+
     Set<String> resourcesOf(String name) {
         return find(name).map(Application::resources).orElse(Set.of());
     }

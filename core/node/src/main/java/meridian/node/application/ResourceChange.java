@@ -9,9 +9,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.access.Authorizer;
 import meridian.base.Poll;
 import meridian.component.api.Change;
+import meridian.component.api.Releases;
 import meridian.component.api.Request;
+import meridian.component.api.Resource;
 import meridian.component.api.ResourceHandler;
 import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
@@ -50,6 +53,23 @@ record ResourceChange<S>(
 
     boolean isNeeded() {
         return !handler.isSame(current, wanted);
+    }
+
+    boolean isRelease() {
+        return handler.resource().releases().isPresent();
+    }
+
+    /** A user other than root may change only what the application has, and only as far as the user could without the file. */
+    Optional<String> denial(Authorizer user) {
+        if (user.isUnlimited() || isRelease()) {
+            return Optional.empty();
+        }
+        if (!owned) {
+            return Optional.of("Permission denied: adding a resource to an application requires the root role.");
+        }
+        return isNeeded()
+                ? handler.resource().denial(user, wanted.isEmpty() ? Resource.Use.DELETE : Resource.Use.PUT, name)
+                : Optional.empty();
     }
 
     /** Returns whether the resource exists, and now becomes a part of the application. */
@@ -106,7 +126,15 @@ record ResourceChange<S>(
                 spec,
                 true,
                 application.resources(),
-                Set.of(AccountResource.accountOf(application.name())));
+                Set.of(ApplicationFile.accountOf(application.name())));
+    }
+
+    /** See {@link Releases#release}. */
+    String release(Request request, Application application, List<String> differences, Consumer<String> waits) {
+        return handler.resource()
+                .releases()
+                .orElseThrow()
+                .release(request, to(wanted.orElseThrow(), application), differences, waits);
     }
 
     /**

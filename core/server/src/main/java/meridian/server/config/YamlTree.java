@@ -2,9 +2,11 @@ package meridian.server.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.server.Json;
@@ -17,6 +19,7 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -25,6 +28,7 @@ import org.yaml.snakeyaml.resolver.Resolver;
 /** A YAML file as maps, lists and strings, for files that contain other files. Scalars keep their text: 1.10 does not become 1.1. */
 public final class YamlTree {
     private final Map<List<String>, Integer> lines = new LinkedHashMap<>();
+    private final Map<List<String>, ScalarNode> scalars = new HashMap<>();
     private final Map<String, Object> content;
     private final Consumer<Problem> duplicates;
 
@@ -90,6 +94,9 @@ public final class YamlTree {
                     .forEach(each -> list.add(read(append(path, Integer.toString(list.size())), each, each)));
             return list;
         }
+        if (value instanceof ScalarNode scalar) {
+            scalars.put(path, scalar);
+        }
         return value.getTag().equals(Tag.NULL) ? null : ConfigFile.shown(value);
     }
 
@@ -103,6 +110,20 @@ public final class YamlTree {
         } catch (InvalidConfigException _) {
             return write(content);
         }
+    }
+
+    /** Replaces the value at a path with a text that needs no escapes. A file whose value was on one line keeps its lines and comments. */
+    public static String withValue(String yaml, List<String> path, String value) {
+        ScalarNode old = Objects.requireNonNull(new YamlTree(yaml, _ -> {}).scalars.get(path));
+        int start = yaml.offsetByCodePoints(0, old.getStartMark().getIndex());
+        String replaced = yaml.substring(
+                start, yaml.offsetByCodePoints(0, old.getEndMark().getIndex()));
+        return yaml.substring(0, start)
+                + '"'
+                + value
+                + '"'
+                + (replaced.endsWith("\n") ? "\n" : "")
+                + yaml.substring(start + replaced.length());
     }
 
     /** Converts a JSON object to the form of {@link #content}. */

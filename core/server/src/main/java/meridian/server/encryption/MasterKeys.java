@@ -36,7 +36,7 @@ public record MasterKeys(Optional<Path> file, Optional<String> command) {
     }
 
     /** @throws Refusal unless there is at least one key */
-    List<Encryption> read(Disk disk) {
+    public List<Encryption> read(Disk disk) {
         Refusal.unless(isSet(), "The master key is missing: set key-file or key-command.");
         byte[] text = file.map(path -> Refusal.unlessReadable("The master key", path, disk, bytes -> bytes))
                 .orElseGet(this::run);

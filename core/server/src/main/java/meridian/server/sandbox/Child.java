@@ -75,7 +75,9 @@ public final class Child {
                 if (members.isEmpty() && !process.isAlive()) {
                     break;
                 }
-                measure(members);
+                if (sandbox.isConfined) {
+                    measure(members);
+                }
                 sandbox.copies.forEach(node::refresh);
             }
         } finally {

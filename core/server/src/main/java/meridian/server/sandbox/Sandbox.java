@@ -44,6 +44,7 @@ public final class Sandbox {
     boolean connectsAnywhere;
     boolean leadsSession;
     boolean cachesFiles;
+    boolean isConfined = true;
     long memoryBytes = Long.MAX_VALUE;
     int tasks = TASKS;
     double cpus;
@@ -199,6 +200,12 @@ public final class Sandbox {
     /** Limits the resident memory of all its processes, without mapped files. */
     public Sandbox memory(long bytes) {
         memoryBytes = bytes;
+        return this;
+    }
+
+    /** Lifts all restrictions and limits. This is for a container runtime, which needs the node's rights, and isolates what it starts. */
+    public Sandbox unconfined() {
+        isConfined = false;
         return this;
     }
 

@@ -103,6 +103,11 @@ public final class Sandboxes implements AutoCloseable {
         return new Sandbox(this, folder.resolve(name.replaceAll("[^\\w.-]", "_") + "-" + Long.toHexString(mark)), mark);
     }
 
+    /** Returns the memory of the machine; 0 on other systems than Linux. */
+    public static long machineMemoryBytes() {
+        return Kernel.MEMORY_BYTES;
+    }
+
     /** Returns what is not restricted on this node; nothing if all is. */
     public List<String> gaps() {
         return Stream.concat(
@@ -120,13 +125,13 @@ public final class Sandboxes implements AutoCloseable {
                     config.mode() != SandboxConfig.Mode.REQUIRED || Kernel.LANDLOCK.scopes() != 0,
                     "node.sandbox is required, but the kernel does not restrict "
                             + String.join("; ", Kernel.LANDLOCK.gaps()));
-            if (config.mode() != SandboxConfig.Mode.OFF) {
+            if (config.mode() != SandboxConfig.Mode.OFF && sandbox.isConfined) {
                 builder.environment()
                         .entrySet()
                         .removeIf(each -> !sandbox.variables.contains(each.getKey())
                                 && Machine.variable(each.getKey()).equals(Optional.of(each.getValue())));
             }
-            Optional<Cgroups.Group> cgroup = IS_SUPPORTED ? limit(sandbox) : Optional.empty();
+            Optional<Cgroups.Group> cgroup = IS_SUPPORTED && sandbox.isConfined ? limit(sandbox) : Optional.empty();
             if (IS_SUPPORTED) {
                 builder.command(Stream.concat(launcher(sandbox, cgroup).stream(), builder.command().stream())
                         .toList());
@@ -160,6 +165,10 @@ public final class Sandboxes implements AutoCloseable {
         BiConsumer<String, Object> option = (name, value) -> command.addAll(List.of(name, value.toString()));
         option.accept("parent", ProcessHandle.current().pid());
         option.accept("leads", sandbox.leadsSession ? "session" : "group");
+        if (!sandbox.isConfined) {
+            command.add("--");
+            return command;
+        }
         option.accept("nice", NICENESS);
         option.accept("mark", sandbox.mark);
         Landlock kernel = Kernel.LANDLOCK;

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cpuPercent null unless it was requested and has been measured
  * @param error its last failure, until it has run for a while
+ * @param release of its application; null for other targets, and until its node has reported it
  */
 public record InstanceStatus(
         String id,
@@ -18,7 +19,9 @@ public record InstanceStatus(
         long pid,
         int restarts,
         @Nullable Double cpuPercent,
-        String error) {
+        String error,
+        @Nullable Integer release,
+        @Nullable String address) {
     public enum Phase {
         /** Its node has not reported it. */
         PENDING,
@@ -37,6 +40,6 @@ public record InstanceStatus(
     }
 
     public static InstanceStatus withoutProcess(String id, String node, Phase phase) {
-        return new InstanceStatus(id, node, phase, 0, 0, 0, null, "");
+        return new InstanceStatus(id, node, phase, 0, 0, 0, null, "", null, null);
     }
 }

@@ -48,12 +48,26 @@ public record Policy(
 
     /** @param restarts whether each change interrupts the workload, so that changes should be rare */
     public static Policy read(Fields fields, boolean restarts) {
+        return read(fields, restarts, Optional.empty());
+    }
+
+    /** Reads the policy of an application's service, which has defaults for its maximum, and for the service that signals name. */
+    public static Policy readOfService(Fields fields, String service) {
+        return read(fields, false, Optional.of(service));
+    }
+
+    private static Policy read(Fields fields, boolean restarts, Optional<String> service) {
+        int min = fields.value("min", SIZE, "1", "The minimum size in each region; 0 allows scaling to zero.");
         return new Policy(
-                fields.value("min", SIZE, "1", "The minimum size in each region; 0 allows scaling to zero."),
-                fields.required("max", SIZE, "The maximum size in each region."),
+                min,
+                service.isPresent()
+                        ? fields.optional(
+                                        "max", SIZE, "The maximum size in each region (default: min, and at least 1).")
+                                .orElse(Math.max(1, min))
+                        : fields.required("max", SIZE, "The maximum size in each region."),
                 fields.group(
                         "signals",
-                        Signal::readAll,
+                        signals -> Signal.readAll(signals, service),
                         "Target tracking. The signal that needs the most instances decides."),
                 fields.groups("schedules", Schedule::read, "Higher minimums at certain times."),
                 fields.groupOrSwitch(

@@ -14,7 +14,7 @@ import meridian.server.config.Kind;
 
 /** A minimum size from each occurrence of {@code start} until the next one of {@code end}. */
 public record Schedule(ExecutionTime start, ExecutionTime end, ZoneId zone, int min) {
-    private static final Kind<ExecutionTime> CRON =
+    public static final Kind<ExecutionTime> CRON =
             Kind.of("a cron expression that occurs, such as '0 8 * * MON-FRI'", "0 8 * * *", text -> {
                 ExecutionTime cron = ExecutionTime.forCron(
                         new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)).parse(text));
@@ -23,7 +23,7 @@ public record Schedule(ExecutionTime start, ExecutionTime end, ZoneId zone, int 
                 }
                 return cron;
             });
-    private static final Kind<ZoneId> ZONE = Kind.of("a time zone such as Europe/Paris", "UTC", text -> {
+    public static final Kind<ZoneId> ZONE = Kind.of("a time zone such as Europe/Paris", "UTC", text -> {
         try {
             return ZoneId.of(text);
         } catch (DateTimeException e) {

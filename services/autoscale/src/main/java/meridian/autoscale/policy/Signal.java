@@ -1,6 +1,7 @@
 package meridian.autoscale.policy;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
@@ -44,17 +45,28 @@ public record Signal(Type type, String subject, String qualifier, double target,
         }
     }
 
-    static List<Signal> readAll(Fields fields) {
+    /** @param ownService the default for signals of the gateway */
+    static List<Signal> readAll(Fields fields, Optional<String> ownService) {
         return Stream.of(Type.values())
-                .flatMap(type -> fields.groups(Kind.written(type), inner -> read(type, inner), type.meaning).stream())
+                .flatMap(type ->
+                        fields
+                                .groups(Kind.written(type), inner -> read(type, inner, ownService), type.meaning)
+                                .stream())
                 .toList();
     }
 
-    private static Signal read(Type type, Fields fields) {
+    private static Signal read(Type type, Fields fields, Optional<String> ownService) {
         String subject =
                 switch (type) {
                     case CONCURRENCY, RATE, LATENCY ->
-                        fields.required("service", Kinds.NAME, "Its name in the gateway's file.");
+                        ownService
+                                .map(own -> fields.optional(
+                                                "service",
+                                                Kinds.NAME,
+                                                "Its name in the gateway (default: this service's).")
+                                        .orElse(own))
+                                .orElseGet(() ->
+                                        fields.required("service", Kinds.NAME, "Its name in the gateway's file."));
                     case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
                     case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
                     case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");

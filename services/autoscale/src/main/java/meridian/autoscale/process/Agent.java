@@ -7,6 +7,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,10 +16,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
@@ -29,6 +34,8 @@ import meridian.component.NodeContext;
 import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.server.sandbox.Sandboxes;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the instances that are assigned to this node, and keeps the ready ones in the registry. */
 public final class Agent implements AutoCloseable {
@@ -46,6 +53,9 @@ public final class Agent implements AutoCloseable {
     private final String self;
     private final InstanceLogs logs;
     private final Map<String, ManagedProcess> processes = new ConcurrentSkipListMap<>();
+    private final Set<Execution> executions = ConcurrentHashMap.newKeySet();
+    private final Containers containers;
+    private final Rpc<Boolean, Capacity> capacities;
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Rpc<Query, Report> reports;
     private final Rpc<String, Boolean> usage;
@@ -56,7 +66,8 @@ public final class Agent implements AutoCloseable {
     private Map<String, Fleet> fleets = Map.of();
     private boolean caughtUp;
 
-    record Query(String target, boolean withCpu) {}
+    /** @param need of an instance, for the number of free slots */
+    record Query(String target, boolean withCpu, @Nullable Capacity need) {}
 
     record Report(boolean enabled, int free, List<InstanceStatus> instances) {}
 
@@ -68,6 +79,9 @@ public final class Agent implements AutoCloseable {
         this.logs = new InstanceLogs(node, config.logBytes());
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
+        this.containers = new Containers(config, node.environment().disk());
+        this.capacities =
+                node.cluster().rpc(Rpc.Spec.of("autoscale-capacity", Boolean.class, Capacity.class), _ -> capacity());
         this.usage = node.cluster()
                 .rpc(
                         Rpc.Spec.of("autoscale-endpoint-used", String.class, Boolean.class),
@@ -93,6 +107,78 @@ public final class Agent implements AutoCloseable {
         return processes.size();
     }
 
+    public boolean isEnabled() {
+        return config.enabled();
+    }
+
+    public Containers containers() {
+        return containers;
+    }
+
+    /** Returns the operating system user of instances; empty for the node's own. */
+    public Optional<String> user() {
+        return config.user();
+    }
+
+    /** Returns those of this node's instances and runs. */
+    public List<ProcessSpec> specs() {
+        return Stream.concat(
+                        processes.values().stream()
+                                .filter(each -> each.phase() != Phase.STOPPED)
+                                .map(each -> each.spec),
+                        executions.stream().map(each -> each.spec))
+                .toList();
+    }
+
+    private Capacity capacity() {
+        return config.enabled()
+                ? new Capacity(
+                        config.instancesMax(),
+                        config.memoryMax() > 0 ? config.memoryMax() : Sandboxes.machineMemoryBytes() / 4 * 3,
+                        1000L
+                                * (config.cpusMax() > 0
+                                        ? config.cpusMax()
+                                        : Runtime.getRuntime().availableProcessors()),
+                        containers.isInstalled())
+                : new Capacity(0, 0, 0, false);
+    }
+
+    /** Returns the total capacities of those of the nodes that respond. */
+    public Map<NodeId, Capacity> capacities(Collection<NodeId> nodes) {
+        return capacities.callEach(nodes, true, TIMEOUT).join();
+    }
+
+    private int slots(Capacity need) {
+        return specs().stream()
+                .map(Capacity::neededBy)
+                .reduce(capacity(), Capacity::minus)
+                .slots(need);
+    }
+
+    /** Returns how many such processes each of the nodes could start now; nothing for one that does not respond. */
+    public Map<NodeId, Integer> freeSlots(Collection<NodeId> nodes, ProcessSpec spec) {
+        return reports(nodes, new Query("", false, Capacity.neededBy(spec))).entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().free));
+    }
+
+    /**
+     * Starts a process that runs once.
+     *
+     * @param log the name under which its output is kept
+     * @param confirm returns whether the cluster still wants it to run here, by a linearizable read
+     */
+    public synchronized Execution execute(
+            String log, String id, ProcessSpec spec, Duration lease, BooleanSupplier confirm) {
+        Execution execution = new Execution(this, log, id, spec, lease, confirm);
+        executions.add(execution);
+        execution.outcome().thenRun(() -> {
+            executions.remove(execution);
+            changed();
+        });
+        execution.start();
+        return execution;
+    }
+
     JsonRow<Fleet> fleet(String target) {
         return new JsonRow<>(node.state(), FLEETS + node.cluster().self().region() + "/" + target, Fleet.class);
     }
@@ -112,8 +198,8 @@ public final class Agent implements AutoCloseable {
             caughtUp = true;
         }
         follow(fleet("").below());
-        clientVariables.retain(processes.values().stream()
-                .flatMap(each -> each.account().stream())
+        clientVariables.retain(() -> specs().stream()
+                .flatMap(each -> Stream.ofNullable(each.account()))
                 .collect(Collectors.toSet()));
     }
 
@@ -126,16 +212,16 @@ public final class Agent implements AutoCloseable {
                 .filter(each -> !each.stopping())
                 .forEach(each -> {
                     wanted.add(each.id());
-                    if (!processes.containsKey(each.id()) && processes.size() < config.instancesMax()) {
+                    if (!processes.containsKey(each.id()) && slots(Capacity.neededBy(fleet.specOf(each))) > 0) {
                         ManagedProcess process = new ManagedProcess(this, target, each.id(), fleet.specOf(each));
                         processes.put(each.id(), process);
                         process.start();
                     }
                 }));
         processes.values().stream().filter(each -> !wanted.contains(each.id)).forEach(ManagedProcess::stop);
-        logs.retain(Stream.concat(
-                        fleets.keySet().stream(), processes.values().stream().map(each -> each.target))
-                .collect(Collectors.toSet()));
+        logs.delete(target -> !ServiceTarget.isOne(target)
+                && !fleets.containsKey(target)
+                && processes.values().stream().noneMatch(each -> each.target.equals(target)));
     }
 
     private Stream<Fleet.Assignment> own(Fleet fleet) {
@@ -157,7 +243,7 @@ public final class Agent implements AutoCloseable {
                 .map(each -> InstanceStatus.withoutProcess(each.id(), self, Phase.STOPPED));
         return new Report(
                 config.enabled(),
-                config.instancesMax() - processes.size(),
+                slots(Objects.requireNonNullElse(query.need, new Capacity(1, 0, 0, false))),
                 Stream.concat(running, stopped).toList());
     }
 
@@ -177,6 +263,13 @@ public final class Agent implements AutoCloseable {
 
     private CompletableFuture<?> publish(List<ServiceDirectory.Registration> ready) {
         return node.services().use(ServiceDirectory.class).publish("autoscale", ready);
+    }
+
+    /** Removes what a process has registered itself. If that fails, its own health check there will. */
+    void deregister(int port) {
+        if (port > 0) {
+            Tasks.run(() -> node.services().use(ServiceDirectory.class).deregister(port));
+        }
     }
 
     Address address(int port) {
@@ -220,6 +313,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public void close() {
         unwatch.run();
+        executions.forEach(Execution::abandon);
         if (!processes.isEmpty()) {
             publish(List.of());
             CompletableFuture.allOf(processes.values().stream()

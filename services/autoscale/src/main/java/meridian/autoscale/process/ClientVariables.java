@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.access.Access;
 import meridian.access.AccessChange;
@@ -102,8 +103,8 @@ final class ClientVariables {
     }
 
     /** Revokes this node's tokens of other users, and those from before its restart. */
-    synchronized void retain(Set<String> users) {
-        tokens.keySet().retainAll(users);
+    synchronized void retain(Supplier<Set<String>> users) {
+        tokens.keySet().retainAll(users.get());
         Set<String> used =
                 tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
         for (Access.Token token : node.access().state().tokens().values()) {

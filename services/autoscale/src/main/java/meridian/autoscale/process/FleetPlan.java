@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -15,7 +16,7 @@ import meridian.autoscale.process.Fleet.Assignment;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.cluster.Site;
 
-/** Computes the next {@link Fleet}. It replaces one instance at a time, and never exceeds the maximum for that. */
+/** Computes the next {@link Fleet}. It replaces one instance at a time, and never exceeds the maximum for that. A canary is one further instance, which counts for no size. */
 final class FleetPlan {
     private final Map<Integer, ProcessSpec> specs;
     private final int version;
@@ -23,6 +24,9 @@ final class FleetPlan {
     private final Map<String, Phase> phases;
     private final Map<String, Integer> free = new TreeMap<>();
     private final List<Assignment> all;
+    private final OptionalInt canaryVersion;
+    private final List<Assignment> canaries = new ArrayList<>();
+    private final int sizeMin;
 
     /** @param free 0 if it is draining, or has not responded */
     record Host(Site site, boolean draining, int free) {}
@@ -31,21 +35,42 @@ final class FleetPlan {
      * @param hosts by name; the instances of all other nodes are lost
      * @param phases of the instances that were reported, assigned or not
      */
-    FleetPlan(Fleet fleet, ProcessSpec spec, Map<String, Host> hosts, Map<String, Phase> phases) {
+    FleetPlan(
+            Fleet fleet,
+            ProcessSpec spec,
+            Optional<ProcessSpec> canary,
+            Map<String, Host> hosts,
+            Map<String, Phase> phases) {
         this.specs = new TreeMap<>(fleet.specs());
-        this.version = specs.keySet().stream()
-                .filter(each -> spec.equals(specs.get(each)))
-                .findFirst()
-                .orElse(specs.keySet().stream().reduce(0, Math::max) + 1);
-        specs.put(version, spec);
+        this.version = versionOf(spec);
+        // The first release of a service is its own canary.
+        this.sizeMin = canary.filter(spec::equals).isPresent() ? 1 : 0;
+        this.canaryVersion = canary.stream()
+                .filter(each -> !each.equals(spec))
+                .mapToInt(this::versionOf)
+                .findFirst();
         this.hosts = hosts;
         this.phases = phases;
         hosts.forEach((name, host) -> free.put(name, host.free));
         this.all = new ArrayList<>(fleet.assignments());
         all.removeIf(each -> !hosts.containsKey(each.node()) || phases.get(each.id()) == Phase.STOPPED);
+        all.stream()
+                .filter(each -> !each.stopping() && canaryVersion.equals(OptionalInt.of(each.version())))
+                .forEach(canaries::add);
+        all.removeAll(canaries);
     }
 
-    Fleet next(int size, int max, Supplier<String> newId) {
+    private int versionOf(ProcessSpec spec) {
+        int found = specs.keySet().stream()
+                .filter(each -> spec.equals(specs.get(each)))
+                .findFirst()
+                .orElse(specs.keySet().stream().reduce(0, Math::max) + 1);
+        specs.put(found, spec);
+        return found;
+    }
+
+    Fleet next(int wanted, int max, Supplier<String> newId) {
+        int size = Math.max(sizeMin, wanted);
         outdated().stream().filter(this::isFailing).forEach(this::stop);
         if (size < max
                 && running() == size
@@ -69,8 +94,16 @@ final class FleetPlan {
             free.merge(node, -1, Integer::sum);
             all.add(new Assignment(newId.get(), node, versionToStart(), false, false));
         }
-        specs.keySet().retainAll(all.stream().map(Assignment::version).toList());
-        return new Fleet(List.copyOf(all), specs);
+        canaries.replaceAll(each -> host(each.node()).draining ? each.stopped() : each);
+        if (canaryVersion.isPresent() && canaries.isEmpty()) {
+            bestHost()
+                    .ifPresent(node ->
+                            canaries.add(new Assignment(newId.get(), node, canaryVersion.getAsInt(), false, false)));
+        }
+        List<Assignment> assignments =
+                Stream.concat(all.stream(), canaries.stream()).toList();
+        specs.keySet().retainAll(assignments.stream().map(Assignment::version).toList());
+        return new Fleet(assignments, specs);
     }
 
     /** Until the new version has a ready instance it gets only one, and further capacity comes from an older one that works. */
@@ -132,6 +165,10 @@ final class FleetPlan {
         return all.stream().filter(each -> !each.stopping()).toList();
     }
 
+    List<Assignment> canaries() {
+        return canaries;
+    }
+
     List<Assignment> outdated() {
         return active().stream().filter(this::isOutdated).toList();
     }
@@ -145,6 +182,7 @@ final class FleetPlan {
         return Stream.concat(
                         all.stream().map(Assignment::id),
                         phases.keySet().stream().filter(id -> phases.get(id) != Phase.STOPPED))
+                .filter(id -> canaries.stream().noneMatch(each -> each.id().equals(id)))
                 .distinct()
                 .count();
     }

@@ -6,12 +6,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
@@ -27,24 +30,41 @@ public final class InstanceLogs implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
     private static final String FILE = "output.log";
-    private static final int QUEUED_LINES_MAX = 2_000;
+    private static final int QUEUED_LINES_MAX = 20_000;
     private static final int TAIL_BYTES = 256 << 10;
+    private static final int RESPONSE_CHARACTERS_MAX = 4 << 20;
+
+    /** A search may hold a whole log in memory. */
+    private static final int SEARCHES_MAX = 2;
+
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final NodeContext node;
     private final Disk disk;
     private final Path folder;
     private final LineLog.Bounds bounds;
-    private final Rpc<String, String> tails;
+    private final Rpc<Query, String[]> tails;
     private final Map<String, LineLog<String>> open = new HashMap<>();
+    private final Semaphore reads = new Semaphore(SEARCHES_MAX, true);
+    private final Semaphore searches = new Semaphore(SEARCHES_MAX, true);
     private boolean closed;
+
+    /**
+     * @param target or, if it ends with a dot, all with this prefix
+     * @param instance empty for all
+     * @param sinceMillis 0 for the newest lines of any age
+     */
+    public record Query(String target, String instance, long sinceMillis, int linesMax) {}
 
     InstanceLogs(NodeContext node, long fileBytes) {
         this.node = node;
         this.disk = node.environment().disk();
         this.folder = node.folder().resolve("autoscale");
         this.bounds = new LineLog.Bounds(fileBytes, 1, QUEUED_LINES_MAX);
-        this.tails = node.cluster().rpc(Rpc.Spec.bulk("autoscale-logs", String.class, String.class), this::tail);
+        this.tails = node.cluster()
+                .rpc(
+                        Rpc.Spec.bulk("autoscale-log-lines", Query.class, String[].class),
+                        query -> limited(searches, () -> search(query)));
     }
 
     boolean exist() {
@@ -89,19 +109,80 @@ public final class InstanceLogs implements AutoCloseable {
                 e -> LOG.warn("Failed to write the log of {}: {}", target, e.getMessage()));
     }
 
-    /** The newest lines of all nodes, by time. */
-    public List<String> read(String target, int linesMax) {
-        List<String> lines = tails.callAll(target, TIMEOUT).join().values().stream()
-                .flatMap(text -> Stream.of(text.split("\n", -1)))
-                .filter(line -> !line.isEmpty())
-                .sorted(Comparator.comparing(line -> line.split(" ", 2)[0]))
-                .toList();
-        return lines.subList(lines.size() - Math.clamp(linesMax, 0, lines.size()), lines.size());
+    /** Returns the newest lines of all nodes, by time. Each begins with its time and its instance. */
+    public List<String> read(Query query) {
+        return limited(
+                reads,
+                () -> newest(
+                        tails.callAll(query, TIMEOUT).join().values().stream().flatMap(Stream::of), query.linesMax));
     }
 
-    private String tail(String target) {
+    private static <T> T limited(Semaphore permits, Supplier<T> work) {
+        permits.acquireUninterruptibly();
+        try {
+            return work.get();
+        } finally {
+            permits.release();
+        }
+    }
+
+    private static List<String> newest(Stream<String> lines, int max) {
+        List<String> sorted = lines.sorted(Comparator.comparing(line -> line.split(" ", 2)[0]))
+                .toList();
+        int first = sorted.size();
+        for (long size = 0; first > 0 && sorted.size() - first < max && size < RESPONSE_CHARACTERS_MAX; first--) {
+            size += sorted.get(first - 1).length();
+        }
+        List<String> kept = new ArrayList<>(sorted.subList(first, sorted.size()));
+        if (first > 0 && kept.size() < max) {
+            kept.addFirst(gapBefore(kept.getFirst()));
+        }
+        return kept;
+    }
+
+    private static String gapBefore(String line) {
+        String[] parts = line.split(" ", 3);
+        return parts[0] + " " + parts[1] + " -- earlier lines are left out: there are too many";
+    }
+
+    private String[] search(Query query) {
+        Stream<String> lines = targets().stream()
+                .filter(target ->
+                        query.target.endsWith(".") ? target.startsWith(query.target) : target.equals(query.target))
+                .flatMap(target -> newest(search(target, query), query.linesMax).stream());
+        return newest(lines, query.linesMax).toArray(String[]::new);
+    }
+
+    /** The whole log is read for a time before its tail, and for an instance, which may have ended long ago. */
+    private Stream<String> search(String target, Query query) {
+        String since = TIME.format(Instant.ofEpochMilli(query.sinceMillis));
+        String text = tail(target, TAIL_BYTES);
+        if (query.sinceMillis == 0 ? !query.instance.isEmpty() : text.compareTo(since) > 0) {
+            text = tail(target, 2 * bounds.fileMax());
+        }
+        List<String> all = List.of(text.split("\n", -1));
+        boolean hasGap = query.sinceMillis > 0
+                && text.compareTo(since) > 0
+                && disk.exists(folder.resolve(target).resolve(FILE + ".1"));
+        return Stream.concat(
+                all.stream().limit(hasGap ? 1 : 0).map(InstanceLogs::gapBefore),
+                all.stream()
+                        .filter(line -> line.compareTo(since) > 0
+                                && (query.instance.isEmpty()
+                                        || line.startsWith(" " + query.instance + " ", since.length()))));
+    }
+
+    /** It excludes a deletion, during which the folders cannot be listed. */
+    private synchronized List<String> targets() {
+        return disk.walk(folder).stream()
+                .map(file -> folder.relativize(file).getName(0).toString())
+                .distinct()
+                .toList();
+    }
+
+    private String tail(String target, long bytes) {
         StringBuilder text = new StringBuilder();
-        long left = TAIL_BYTES;
+        long left = bytes;
         for (String name : List.of(FILE, FILE + ".1")) {
             Path file = folder.resolve(target).resolve(name);
             if (left > 0 && disk.exists(file)) {
@@ -113,16 +194,17 @@ public final class InstanceLogs implements AutoCloseable {
                 left -= size;
             }
         }
-        return text.substring(left < 0 ? text.indexOf("\n") + 1 : 0);
+        // The first line may be cut off, and the last one may not be complete yet.
+        int start = left < 0 ? text.indexOf("\n") + 1 : 0;
+        return text.substring(start, Math.max(start, text.lastIndexOf("\n")));
     }
 
-    /** Deletes the logs of all other targets. */
-    synchronized void retain(Set<String> targets) {
-        for (Path each : disk.list(folder)) {
-            String target = each.getFileName().toString();
-            if (!targets.contains(target)) {
+    /** Deletes the logs of the targets whose names pass the test. */
+    public synchronized void delete(Predicate<String> unused) {
+        for (String target : targets()) {
+            if (unused.test(target)) {
                 Optional.ofNullable(open.remove(target)).ifPresent(LineLog::close);
-                disk.delete(each);
+                disk.delete(folder.resolve(target));
             }
         }
     }

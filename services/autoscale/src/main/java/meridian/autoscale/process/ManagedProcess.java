@@ -4,11 +4,8 @@ import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +18,6 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
-import meridian.cluster.Site;
 import meridian.component.ServiceDirectory;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
@@ -35,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class ManagedProcess implements Supervisor.Program {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
-    private static final Duration START_POLL = Duration.ofMillis(20);
+    private static final Duration START_POLL_MIN = Duration.ofMillis(100);
+    private static final Duration START_POLL_MAX = Duration.ofMillis(500);
+
+    /** The pause between the checks of a starting instance is this part of its age. */
+    private static final int START_POLLS_PER_AGE = 10;
+
     private static final Duration DRAIN_POLL = Duration.ofMillis(500);
     private static final int UNHEALTHY_CHECKS = 3;
     private static final int RESTART_CHECKS = 10;
@@ -45,8 +46,8 @@ final class ManagedProcess implements Supervisor.Program {
 
     final String target;
     final String id;
+    final ProcessSpec spec;
     private final Agent agent;
-    private final ProcessSpec spec;
     private final Ticker ticker;
     private final CompletableFuture<Supervisor> supervisor = new CompletableFuture<>();
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -55,8 +56,7 @@ final class ManagedProcess implements Supervisor.Program {
     private final AtomicInteger recentFailures = new AtomicInteger();
     private volatile Phase phase = Phase.STARTING;
     private volatile int port;
-    private volatile String temporary = "";
-    private volatile Optional<Map<String, String>> clientVariables = Optional.empty();
+    private volatile Optional<Launch> launch = Optional.empty();
     private volatile String error = "";
     private volatile Optional<Run> run = Optional.empty();
 
@@ -77,35 +77,26 @@ final class ManagedProcess implements Supervisor.Program {
     }
 
     @Override
-    public List<String> command(Sandbox sandbox) {
+    public List<String> command(Sandbox sandbox) throws InterruptedException {
+        enter(Phase.STARTING);
         port = agent.assignPort(id);
-        Launcher.confine(sandbox, spec, port);
-
-        temporary = sandbox.homeOf(agent.config.user()).toString();
+        launch = Optional.of(new Launch(agent, id, spec, port, sandbox, this::log));
         return spec.command();
     }
 
     @Override
     public ProcessBuilder builder(List<String> command) {
-        enter(Phase.STARTING);
-        Site site = agent.node.cluster().self();
-        clientVariables = account().map(user -> agent.clientVariables.of(user, Path.of(temporary)));
-        Map<String, String> variables = new HashMap<>(clientVariables.orElse(Map.of()));
-        variables.put("PORT", Integer.toString(port));
-        // This completes the settings for Spring Boot, which come with an account.
-        account().ifPresent(_ -> variables.put("SERVER_PORT", Integer.toString(port)));
-        variables.put("HOST", agent.address(port).host());
-        variables.put("TMPDIR", temporary);
-        // A JVM ignores TMPDIR, and would fail to write to /tmp.
-        variables.merge("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary, (trust, own) -> trust + " " + own);
-        variables.put("INSTANCE", id);
-        variables.put("NODE", site.node().name());
-        variables.put("REGION", site.region());
-        return Launcher.builder(spec, variables, agent.config.user());
+        return launch.orElseThrow().builder(Optional.empty());
     }
 
-    Optional<String> account() {
-        return Optional.ofNullable(spec.account());
+    @Override
+    public Duration lastLinesTimeout() {
+        return Launch.LAST_LINES_TIMEOUT;
+    }
+
+    @Override
+    public String redact(String line) {
+        return launch.map(each -> each.redact(line)).orElse(line);
     }
 
     @Override
@@ -135,7 +126,8 @@ final class ManagedProcess implements Supervisor.Program {
         restarts.incrementAndGet();
         recentFailures.incrementAndGet();
         enter(Phase.BACK_OFF);
-        log("-- " + cause);
+        log("-- " + exit.message());
+        agent.deregister(port);
         return !stopping.get();
     }
 
@@ -169,7 +161,11 @@ final class ManagedProcess implements Supervisor.Program {
                 alive.filter(_ -> withCpu && now == Phase.READY)
                         .map(Run::cpuPercent)
                         .orElse(null),
-                recentFailures.get() > 1 ? error : unregistered.orElse(""));
+                recentFailures.get() > 1 ? error : unregistered.orElse(""),
+                Optional.ofNullable(spec.origin())
+                        .map(ProcessSpec.Origin::release)
+                        .orElse(null),
+                spec.listens() && port > 0 ? agent.address(port).toString() : null);
     }
 
     /** Deregisters it, waits for the gateways' requests, and terminates it. */
@@ -194,6 +190,7 @@ final class ManagedProcess implements Supervisor.Program {
     private void drain() {
         long begun = ticker.nanos();
         boolean used = spec.listens();
+        agent.deregister(port);
         while (used
                 && run.filter(each -> each.process.isAlive()).isPresent()
                 && ticker.since(begun).toMillis() < spec.drainTimeoutMillis()) {
@@ -202,7 +199,7 @@ final class ManagedProcess implements Supervisor.Program {
         }
     }
 
-    /** Leaves it to the {@link Launcher}'s wrapper, as if the node had died. */
+    /** Leaves it to the {@link Launch}'s wrapper, as if the node had died. */
     void abandon() {
         run.ifPresent(last -> last.process.destroy());
     }
@@ -226,7 +223,7 @@ final class ManagedProcess implements Supervisor.Program {
          */
         void awaitHealthy() throws InterruptedException {
             long begun = ticker.nanos();
-            while (!process.waitFor(spec.listens() ? START_POLL : CHECK_INTERVAL)) {
+            while (!process.waitFor(spec.listens() ? startPause(ticker.since(begun)) : CHECK_INTERVAL)) {
                 Optional<String> failure = check();
                 if (failure.isEmpty()) {
                     enter(Phase.READY);
@@ -236,6 +233,11 @@ final class ManagedProcess implements Supervisor.Program {
                     throw new Refusal("it passed no health check within start-timeout: " + failure.get());
                 }
             }
+        }
+
+        private static Duration startPause(Duration age) {
+            return Duration.ofMillis(Math.clamp(
+                    age.toMillis() / START_POLLS_PER_AGE, START_POLL_MIN.toMillis(), START_POLL_MAX.toMillis()));
         }
 
         private Optional<String> check() {
@@ -263,8 +265,7 @@ final class ManagedProcess implements Supervisor.Program {
 
         @Override
         public boolean poll() {
-            Refusal.unless(
-                    clientVariables.map(agent.clientVariables::areValid).orElse(true), "it needs new credentials");
+            Refusal.unless(launch.orElseThrow().hasValidCredentials(), "it needs new credentials");
             Optional<String> failure = check();
             failed = failure.isPresent() ? failed + 1 : 0;
             if (failed == RESTART_CHECKS) {

@@ -1,13 +1,28 @@
 package meridian.autoscale.process;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
-/** The section {@code autoscale.process}. */
+/**
+ * The section {@code autoscale.process}.
+ *
+ * @param memoryMax 0 for the default
+ * @param cpusMax 0 for the default
+ */
 public record ProcessConfig(
-        boolean enabled, int instancesMax, int firstPort, int lastPort, Optional<String> user, long logBytes) {
+        boolean enabled,
+        int instancesMax,
+        int firstPort,
+        int lastPort,
+        Optional<String> user,
+        long logBytes,
+        long memoryMax,
+        int cpusMax,
+        String containerRuntime,
+        List<String> containerOptions) {
     private static final Kind<Integer> PORT = Kinds.number("a port from 1024", 1024, 65_535);
 
     public ProcessConfig {
@@ -35,6 +50,19 @@ public record ProcessConfig(
                         "log-max",
                         Kinds.BYTES,
                         "4MiB",
-                        "The size at which a target's log is rotated. One older file is kept."));
+                        "The size at which a target's log is rotated. One older file is kept."),
+                fields.value(
+                        "memory-max",
+                        Kinds.BYTES_OR_NONE,
+                        "0",
+                        "The sum of `memory` of the instances and runs on this node. 0: three quarters of the machine's memory."),
+                fields.value(
+                        "cpus-max", Kinds.COUNT_OR_NONE, "0", "The sum of their `cpus`. 0: the machine's processors."),
+                fields.value(
+                        "container-runtime",
+                        Kinds.TEXT,
+                        "podman",
+                        "The program that runs the images of applications: podman or docker. The node's user runs it."),
+                fields.values("container-options", Kinds.TEXT, "More options for its command `run`."));
     }
 }

@@ -31,12 +31,14 @@ public final class ProcessDriver implements Driver {
     private final Agent agent;
     private final Target target;
     private final ProcessSpec spec;
+    private final Optional<ProcessSpec> canary;
     private final JsonRow<Fleet> row;
     private Fleet fleet = Fleet.EMPTY;
     private @Nullable FleetPlan plan;
     private int desired;
 
-    public ProcessDriver(NodeContext node, Agent agent, Target target, ProcessSpec spec) {
+    public ProcessDriver(NodeContext node, Agent agent, Target target, ProcessSpec spec, Optional<ProcessSpec> canary) {
+        this.canary = canary;
         this.node = node;
         this.agent = agent;
         this.target = target;
@@ -57,7 +59,8 @@ public final class ProcessDriver implements Driver {
                         .filter(ClusterMember::isAlive)
                         .map(ClusterMember::node)
                         .toList(),
-                new Agent.Query(target.name(), withCpu));
+                new Agent.Query(
+                        target.name(), withCpu, Capacity.neededBy(spec).max(Capacity.neededBy(canary.orElse(spec)))));
 
         Map<String, FleetPlan.Host> hosts = new HashMap<>();
         for (ClusterMember member : members) {
@@ -73,11 +76,12 @@ public final class ProcessDriver implements Driver {
         FleetPlan current = new FleetPlan(
                 fleet,
                 spec,
+                canary,
                 hosts,
                 instances.values().stream().collect(Collectors.toMap(InstanceStatus::id, InstanceStatus::phase)));
         plan = current;
 
-        current.active()
+        Stream.concat(current.active().stream(), current.canaries().stream())
                 .forEach(each -> instances.putIfAbsent(
                         each.id(), InstanceStatus.withoutProcess(each.id(), each.node(), Phase.PENDING)));
         List<InstanceStatus> shown = instances.values().stream()
@@ -103,12 +107,16 @@ public final class ProcessDriver implements Driver {
                         Condition.State.CRASH_LOOP, each.id() + " on " + each.node() + ": " + each.error()));
             }
         }
-        if (current.active().size() < desired
+        if (!current.canaries().isEmpty()) {
+            return Optional.of(new Condition(Condition.State.UPDATING, "one instance tries a new release"));
+        }
+        if ((current.active().size() < desired || canary.isPresent())
                 && !current.hasCapacity()
                 && current.active().size() == fleet.assignments().size()) {
-            return Optional.of(new Condition(
-                    Condition.State.QUOTA_EXCEEDED,
-                    "no node of the region has a free slot; see autoscale.process.instances-max"));
+            return Optional.of(
+                    new Condition(
+                            Condition.State.QUOTA_EXCEEDED,
+                            "no node of the region has room for an instance; see instances-max, memory-max and cpus-max in autoscale.process"));
         }
         return Optional.of(current.outdated().size())
                 .filter(count -> count > 0)
@@ -122,7 +130,8 @@ public final class ProcessDriver implements Driver {
         Fleet next = Objects.requireNonNull(plan)
                 .next(
                         size,
-                        target.policy().max(),
+                        // A service has its replacement ready before an instance stops, also at its maximum.
+                        target.policy().max() + (spec.origin() == null ? 0 : 1),
                         () -> target.name() + "-"
                                 + HexFormat.of()
                                         .toHexDigits(

@@ -3,7 +3,10 @@ package meridian.autoscale.spec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import meridian.component.api.Declaration;
+import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -16,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param service in the registry
  * @param health a path, {@code tcp} or {@code none}
  * @param sandbox null for the defaults
+ * @param origin null unless it belongs to a release of an application
  */
 public record ProcessSpec(
         List<String> command,
@@ -28,11 +32,12 @@ public record ProcessSpec(
         long startTimeoutMillis,
         long drainTimeoutMillis,
         long stopTimeoutMillis,
-        @Nullable Allowance sandbox)
+        @Nullable Allowance sandbox,
+        @Nullable Origin origin)
         implements Workload {
-    private static final Kind<String> HEALTH =
+    public static final Kind<String> HEALTH =
             Target.matching("tcp|none|/[!-~]*", "a path such as /health, tcp or none", "tcp");
-    private static final Kind<Double> CPUS = Kind.of("a number from 0.01, such as 1.5", "1.5", text -> {
+    public static final Kind<Double> CPUS = Kind.of("a number from 0.01, such as 1.5", "1.5", text -> {
         double cores = Double.parseDouble(text);
         Declaration.require(cores >= 0.01 && cores <= 10_000, "is out of range");
         return cores;
@@ -41,7 +46,13 @@ public record ProcessSpec(
 
     /** @param cpus 0 for no limit */
     public record Allowance(List<String> read, List<String> write, List<Integer> ports, double cpus, int tasks) {
-        static Allowance read(Fields fields) {
+        public static final Allowance DEFAULT = ConfigFile.readUntrusted("", Allowance::read);
+
+        public Allowance withCpus(double cores) {
+            return new Allowance(read, write, ports, cores, tasks);
+        }
+
+        public static Allowance read(Fields fields) {
             return new Allowance(
                     fields.values("read", DIRECTORY, "Files and folders that it may read."),
                     fields.values("write", DIRECTORY, "Files and folders that it may change."),
@@ -56,6 +67,21 @@ public record ProcessSpec(
                             "It is restarted when it exceeds this many processes and threads."));
         }
     }
+
+    /**
+     * What a process gets from a release of its application.
+     *
+     * @param release the one that has last changed the process
+     * @param build the hash of its files
+     * @param image the reference of a container image
+     * @param secrets their versions, by name
+     */
+    public record Origin(
+            String application,
+            int release,
+            @Nullable String build,
+            @Nullable String image,
+            Map<String, Long> secrets) {}
 
     static ProcessSpec read(Fields fields, String target) {
         return new ProcessSpec(
@@ -93,7 +119,32 @@ public record ProcessSpec(
                                 "sandbox",
                                 Allowance::read,
                                 "What it may use besides its program, its directory, its port and $TMPDIR.")
-                        .orElse(null));
+                        .orElse(null),
+                null);
+    }
+
+    public ProcessSpec with(List<String> otherCommand, Origin otherOrigin) {
+        return new ProcessSpec(
+                otherCommand,
+                directory,
+                env,
+                account,
+                service,
+                health,
+                memoryBytes,
+                startTimeoutMillis,
+                drainTimeoutMillis,
+                stopTimeoutMillis,
+                sandbox,
+                otherOrigin);
+    }
+
+    public Allowance allowance() {
+        return Objects.requireNonNullElse(sandbox, Allowance.DEFAULT);
+    }
+
+    public Optional<String> image() {
+        return Optional.ofNullable(origin).map(Origin::image);
     }
 
     public boolean listens() {

@@ -28,12 +28,14 @@ public record Target(
         Duration interval,
         Duration timeout,
         Duration signalAgeMax) {
-    static final Kind<String> NAME =
+    public static final Kind<String> NAME =
             matching("[a-z][a-z0-9-]{0,47}", "a name of up to 48 lower-case letters, digits and dashes", "shop");
     private static final List<String> DRIVERS = List.of("process", "kubernetes", "pipeline", "webhook");
     private static final int SIGNALS_MAX = 8;
     private static final int SCHEDULES_MAX = 16;
     private static final int SUBJECT_LENGTH_MAX = 2_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration SIGNAL_AGE_MAX = Duration.ofSeconds(30);
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
     /** @throws IllegalArgumentException with a line for each error */
@@ -51,11 +53,29 @@ public record Target(
         return target;
     }
 
+    /**
+     * Returns the target of an application's service.
+     *
+     * @param text the keys of its policy
+     * @throws IllegalArgumentException with a line for each error
+     */
+    public static Target ofService(String name, String text, ProcessSpec process) {
+        Draft<Policy> draft =
+                ConfigFile.draftUntrusted(text, fields -> Policy.readOfService(fields, process.service()));
+        Target target =
+                new Target(name, List.of(), process, draft.value(), process.interval(), TIMEOUT, SIGNAL_AGE_MAX);
+        FileErrors errors = new FileErrors(text, draft);
+        target.validatePolicy(errors);
+
+        errors.throwIfAny();
+        return target;
+    }
+
     public static ObjectNode schema() {
         return Description.of(Target::read, "Meridian autoscaling target");
     }
 
-    static Kind<String> matching(String regex, String expects, String example) {
+    public static Kind<String> matching(String regex, String expects, String example) {
         return Kind.of(expects, example, text -> {
             if (!text.matches(regex)) {
                 throw new IllegalArgumentException("not " + expects);
@@ -97,11 +117,12 @@ public record Target(
                                 Kinds.PERIOD,
                                 "The time between decisions. The default depends on the driver.")
                         .orElse(workload.interval()),
-                fields.value("timeout", Kinds.PERIOD, "10s", "The timeout of requests to endpoints."),
+                fields.value(
+                        "timeout", Kinds.PERIOD, TIMEOUT.toSeconds() + "s", "The timeout of requests to endpoints."),
                 fields.value(
                         "signal-age-max",
                         Kinds.PERIOD,
-                        "30s",
+                        SIGNAL_AGE_MAX.toSeconds() + "s",
                         "A sample that is overdue by more than this counts as missing."));
     }
 

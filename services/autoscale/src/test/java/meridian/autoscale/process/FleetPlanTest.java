@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.autoscale.spec.ProcessSpec;
@@ -22,6 +23,7 @@ class FleetPlanTest {
     private final IntSummaryStatistics ready = new IntSummaryStatistics();
     private final IntSummaryStatistics running = new IntSummaryStatistics();
     private Fleet fleet = Fleet.EMPTY;
+    private Optional<String> canary = Optional.empty();
     private int ids;
 
     @BeforeEach
@@ -36,8 +38,12 @@ class FleetPlanTest {
         hosts.put(name, new FleetPlan.Host(new Site(new NodeId(name), "eu", zone), draining, free));
     }
 
+    private static ProcessSpec spec(String command) {
+        return new ProcessSpec(List.of(command), "/", Map.of(), null, "shop", "tcp", 1, 1, 1, 1, null, null);
+    }
+
     private void round(String command, int size, int max) {
-        ProcessSpec spec = new ProcessSpec(List.of(command), "/", Map.of(), null, "shop", "tcp", 1, 1, 1, 1, null);
+        ProcessSpec spec = spec(command);
         fleet.assignments()
                 .forEach(each -> phases.put(
                         each.id(),
@@ -47,7 +53,8 @@ class FleetPlanTest {
         fleet.assignments().stream()
                 .filter(each -> !hosts.containsKey(each.node()))
                 .forEach(each -> phases.remove(each.id()));
-        fleet = new FleetPlan(fleet, spec, hosts, phases).next(size, max, () -> "shop-" + ++ids);
+        fleet = new FleetPlan(fleet, spec, canary.map(FleetPlanTest::spec), hosts, phases)
+                .next(size, max, () -> "shop-" + ++ids);
     }
 
     private void settle(String command, int size, int max) {
@@ -136,5 +143,37 @@ class FleetPlanTest {
         settle("old", 6, 6);
 
         assertThat(running.getMax()).isEqualTo(5);
+    }
+
+    @Test
+    void a_canary_runs_beside_all_instances_until_it_is_promoted() {
+        canary = Optional.of("new");
+        settle("old", 4, 5);
+        assertThat(fleet.assignments()).map(this::commandOf).containsExactly("old", "old", "old", "old", "new");
+        String id = fleet.assignments().getLast().id();
+
+        canary = Optional.empty();
+        settle("new", 4, 5);
+        assertThat(fleet.assignments()).map(this::commandOf).containsExactly("new", "new", "new", "new");
+        assertThat(fleet.assignments()).map(Fleet.Assignment::id).contains(id);
+        assertThat(ready.getMin()).isEqualTo(4);
+    }
+
+    @Test
+    void a_canary_that_is_withdrawn_stops_and_no_other_instance_does() {
+        Fleet before = fleet;
+        canary = Optional.of("new");
+        settle("old", 4, 5);
+        canary = Optional.empty();
+        settle("old", 4, 5);
+        assertThat(fleet).isEqualTo(before);
+    }
+
+    @Test
+    void a_first_release_starts_one_instance_even_at_size_zero() {
+        settle("old", 0, 2);
+        canary = Optional.of("old");
+        settle("old", 0, 2);
+        assertThat(fleet.assignments()).hasSize(1);
     }
 }

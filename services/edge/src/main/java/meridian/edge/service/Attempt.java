@@ -37,6 +37,7 @@ public final class Attempt implements Choice {
         status = newStatus;
         latencyNanos = now - begun;
         service.responded(now, latencyNanos);
+        member.stats().responded(latencyNanos, status >= FAILED_FROM);
     }
 
     public void ended(AttemptOutcome ending) {

@@ -2,12 +2,16 @@ package meridian.edge.service;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import meridian.component.GatewayLoad;
 
 /** Outlier statistics of an endpoint: counters shared by all event loops, and the result of the last evaluation. */
 final class EndpointStats {
     private final LongAdder ended = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private final LongAdder latencyNanos = new LongAdder();
+    private final LongAdder responses = new LongAdder();
+    private final LongAdder serverErrors = new LongAdder();
+    private final LongAdder responseNanos = new LongAdder();
     private final AtomicInteger unansweredInRow = new AtomicInteger();
 
     private long endedBefore;
@@ -33,6 +37,20 @@ final class EndpointStats {
             unansweredInRow.set(0);
         }
         return 0;
+    }
+
+    void responded(long latency, boolean isServerError) {
+        responses.increment();
+        responseNanos.add(latency);
+        if (isServerError) {
+            serverErrors.increment();
+        }
+    }
+
+    GatewayLoad.Responses responses() {
+        // In this order, there are never more errors than responses.
+        long errors = serverErrors.sum();
+        return new GatewayLoad.Responses(responses.sum(), errors, responseNanos.sum() / 1e9);
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -171,6 +172,13 @@ public final class Service implements AutoCloseable {
 
     public void cancelHold(Runnable resume) {
         ifTracked(current -> current.cancel(resume));
+    }
+
+    /** Returns the responses of each endpoint. */
+    public Stream<Map.Entry<Address, GatewayLoad.Responses>> responses() {
+        return members.all().stream()
+                .map(each -> Map.entry(
+                        each.endpoint().place().address(), each.stats().responses()));
     }
 
     /** See {@link GatewayLoad#uses}. */

@@ -1,5 +1,6 @@
 package meridian.files.meta;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.ByteWriter;
@@ -27,11 +28,11 @@ public record BucketExport(ObjectStore objects, BackupSource.Records out) {
     private static final class Deleted extends RuntimeException {}
 
     /** Returns the number of versions and delete markers. */
-    public long write(Bucket bucket, String prefix) {
+    public long write(Bucket bucket, List<String> prefixes) {
         out.write(bucket.with(Bucket.Usage.NONE).encode().array());
         String table = Tables.objects(bucket.name());
-        return objects.meta()
-                .all(Tables.below(table + prefix))
+        return prefixes.stream()
+                .flatMap(prefix -> objects.meta().all(Tables.below(table + prefix)))
                 .mapToLong(row -> writeKey(
                         new ObjectName(bucket.name(), row.key().toUtf8().substring(table.length())),
                         ObjectVersion.of(row),

@@ -121,7 +121,18 @@ public final class Catalog {
 
     /** Returns the entries of the instances whose key has this prefix. */
     public Stream<ServiceEntry> entries(Bytes prefix) {
-        return scan(Instance.class, prefix).map(this::entry);
+        return scan(Instance.class, prefix).filter(each -> isListed(each.row())).map(this::entry);
+    }
+
+    /** A process that the node has registered may also register itself. Clients then see only its own entry, which has its tags. */
+    public boolean isListed(Instance instance) {
+
+        NodeRef node = instance.ref().node();
+        return !instance.builtIn()
+                || rows(Instance.class, Instance.serviceKey(instance.service(), node.datacenter()))
+                        .noneMatch(other -> !other.builtIn()
+                                && other.port() == instance.port()
+                                && other.ref().node().equals(node));
     }
 
     /** An instance with an address and a check of its own does not depend on the member that it was registered at. */

@@ -104,7 +104,7 @@ final class CatalogEndpoints {
     private static Stream<Stored<Instance>> instances(Call call, Catalog catalog, Bytes prefix) {
         return call.byNode(
                 catalog,
-                call.readable(catalog, Instance.class, prefix),
+                call.readable(catalog, Instance.class, prefix).filter(each -> catalog.isListed(each.row())),
                 each -> each.row().ref().node());
     }
 

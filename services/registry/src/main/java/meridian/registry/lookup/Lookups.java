@@ -6,7 +6,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Address;
@@ -128,18 +130,7 @@ public final class Lookups {
         Job job = jobs.every(
                 "notify",
                 Duration.ofHours(1),
-                () -> listener.accept(replica.at(0)
-                        .get()
-                        .catalog()
-                        .entries(key)
-                        .filter(entry ->
-                                entry.isHealthy() && entry.instance().row().port() > 0)
-                        .map(entry -> new ServiceDirectory.Endpoint(
-                                new Address(
-                                        entry.address(), entry.instance().row().port()),
-                                entry.node().row().ref().datacenter(),
-                                entry.weight()))
-                        .toList()));
+                () -> listener.accept(endpoints(replica.at(0).get().catalog(), key)));
         Runnable unwatch = replica.onChange(change -> {
             if (change.affects(key)) {
                 job.trigger();
@@ -150,5 +141,24 @@ public final class Lookups {
             unwatch.run();
             job.cancel();
         };
+    }
+
+    /** For a process that is registered twice, the node's own entry decides: a rollout relies on its health check. */
+    private static List<ServiceDirectory.Endpoint> endpoints(Catalog catalog, Bytes service) {
+        Set<List<?>> managed = catalog.rows(Instance.class, service)
+                .filter(Instance::builtIn)
+                .map(each -> List.of(each.ref().node(), each.port()))
+                .collect(Collectors.toSet());
+        return catalog.scan(Instance.class, service)
+                .filter(each -> each.row().builtIn()
+                        || !managed.contains(
+                                List.of(each.row().ref().node(), each.row().port())))
+                .map(catalog::entry)
+                .filter(entry -> entry.isHealthy() && entry.instance().row().port() > 0)
+                .map(entry -> new ServiceDirectory.Endpoint(
+                        new Address(entry.address(), entry.instance().row().port()),
+                        entry.node().row().ref().datacenter(),
+                        entry.weight()))
+                .toList();
     }
 }

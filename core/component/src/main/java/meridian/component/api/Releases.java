@@ -1,0 +1,39 @@
+package meridian.component.api;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * The services and jobs of applications, whose kind has {@link ResourceKind.Content#RELEASE}. Only {@code apply} changes them, after the
+ * other resources of the file.
+ */
+public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
+    /** The kind in {@code role grant --on} that names applications. */
+    String PERMISSION = "application";
+
+    /**
+     * Makes a release, unless nothing has changed, and waits until it is healthy.
+     *
+     * @param differences what the file changes in all resources, as {@code diff} prints it
+     * @param progress is told what it is waiting for
+     * @return the result for the user; empty if there is nothing to say
+     * @throws Refusal if the release has failed
+     */
+    String release(Request request, Change<S> change, List<String> differences, Consumer<String> progress);
+
+    @Override
+    default Optional<Releases<S>> releases() {
+        return Optional.of(this);
+    }
+
+    @Override
+    default ResourceKind.NoStatus status(Request request, String name) {
+        return new ResourceKind.NoStatus();
+    }
+
+    @Override
+    default void apply(Request request, Change<S> change) {
+        var _ = release(request, change, List.of(), _ -> {});
+    }
+}

@@ -1,0 +1,74 @@
+package meridian.node.application;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.command.ApiFailure;
+import meridian.command.ClusterConnection;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import meridian.command.Text;
+import meridian.command.Waiting;
+import meridian.server.Refusal;
+
+/** Shows the progress of a run of {@code apply} or {@code app delete}, in the command that has started it. */
+public final class RunFollower {
+    /** A plan may wait for another run, and start components. */
+    public static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final ClusterConnection cluster;
+    private final ApplicationApi.Started started;
+    private final Screen screen;
+    private int printed;
+
+    public RunFollower(ClusterConnection cluster, ApplicationApi.Started started, Screen screen) {
+        this.cluster = cluster;
+        this.started = started;
+        this.screen = screen;
+    }
+
+    /** Returns false if the user does not want to wait, and otherwise when the run has succeeded. */
+    public boolean follow(Waiting waiting) {
+        if (waiting.isSkipped()) {
+            screen.print("Changing \"" + started.name() + "\". See the progress with: meridian app progress "
+                    + started.name());
+            return false;
+        }
+        ApplicationApi.Run end = waiting.follow(
+                this::poll,
+                run -> Optional.of(run.activity()).filter(_ -> run.state() == ApplicationApi.State.RUNNING),
+                TIMEOUT,
+                screen);
+        if (end.state() == ApplicationApi.State.FAILED) {
+            throw new Failure(Text.printableLines(end.activity()));
+        }
+        end.activity().lines().map(Text::printable).forEach(screen::print);
+        return true;
+    }
+
+    /** Prints the steps that have succeeded since the last poll. */
+    private ApplicationApi.Run poll() {
+        ApplicationApi.Run run = read();
+        started.steps().subList(printed, run.done()).stream()
+                .filter(step -> !step.isEmpty())
+                .map(Text::printable)
+                .forEach(screen::print);
+        printed = run.done();
+        return run;
+    }
+
+    private ApplicationApi.Run read() {
+        try {
+            return Stream.of(ApplicationApi.RUNS.send(cluster, started.name()))
+                    .filter(each -> each.id().equals(started.run()))
+                    .findFirst()
+                    .orElseThrow(() -> new Failure("Later runs have replaced this one: compare the file with diff."));
+        } catch (ApiFailure e) {
+            if (!e.is(Refusal.Code.NOT_FOUND) || !started.deletes()) {
+                throw e;
+            }
+            int steps = started.steps().size();
+            return new ApplicationApi.Run(started.run(), "", ApplicationApi.State.SUCCEEDED, steps, steps, "");
+        }
+    }
+}

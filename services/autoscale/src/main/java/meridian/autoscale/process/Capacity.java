@@ -1,0 +1,41 @@
+package meridian.autoscale.process;
+
+import meridian.autoscale.spec.ProcessSpec;
+
+/**
+ * What a node has for instances, or what instances need.
+ *
+ * @param containers whether the node has a container runtime, or the instance needs one
+ */
+public record Capacity(int instances, long memoryBytes, long milliCpus, boolean containers) {
+    /** A process without a limit reserves nothing. */
+    public static Capacity neededBy(ProcessSpec spec) {
+        return new Capacity(
+                1,
+                spec.memoryBytes() == Long.MAX_VALUE ? 0 : spec.memoryBytes(),
+                Math.round(spec.allowance().cpus() * 1000),
+                spec.image().isPresent());
+    }
+
+    Capacity minus(Capacity used) {
+        return new Capacity(
+                instances - used.instances, memoryBytes - used.memoryBytes, milliCpus - used.milliCpus, containers);
+    }
+
+    /** Returns a need that covers both. */
+    Capacity max(Capacity other) {
+        return new Capacity(
+                1,
+                Math.max(memoryBytes, other.memoryBytes),
+                Math.max(milliCpus, other.milliCpus),
+                containers || other.containers);
+    }
+
+    /** Returns how many instances with this need fit. */
+    int slots(Capacity need) {
+        long slots = Math.min(
+                need.memoryBytes == 0 ? instances : memoryBytes / need.memoryBytes,
+                need.milliCpus == 0 ? instances : milliCpus / need.milliCpus);
+        return need.containers && !containers ? 0 : Math.clamp(slots, 0, Math.max(0, instances));
+    }
+}

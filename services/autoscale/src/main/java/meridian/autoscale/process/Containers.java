@@ -1,0 +1,166 @@
+package meridian.autoscale.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.server.Refusal;
+
+/** Runs container images through the command line that Podman and Docker have in common. */
+public final class Containers {
+    private static final Duration PULL_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final int OUTPUT_BYTES_MAX = 16 << 10;
+
+    /** Variables go through a pipe: as arguments all users could read them, and in its own environment they would control the runtime. */
+    private static final String WITH_VARIABLES = """
+            _variables=$_VARIABLES; unset _VARIABLES
+            exec "$@" <<END
+            $_variables
+            END
+            """;
+
+    private final ProcessConfig config;
+    private final Disk disk;
+
+    Containers(ProcessConfig config, Disk disk) {
+        this.config = config;
+        this.disk = disk;
+    }
+
+    boolean isInstalled() {
+        return Stream.of(Machine.variable("PATH").orElse("").split(":"))
+                .anyMatch(folder -> disk.exists(Path.of(folder).resolve(config.containerRuntime())));
+    }
+
+    /** Returns a reference that always names the image which the tag names now. An image of {@code localhost/} is not pulled. */
+    public String pin(String image) throws InterruptedException {
+        if (image.contains("@")) {
+            return image;
+        }
+        if (!image.startsWith("localhost/")) {
+            var _ = run(PULL_TIMEOUT, "pull", "--quiet", image);
+        }
+        String repository = repositoryOf(image);
+        List<String> names = List.of(
+                run(TIMEOUT, "image", "inspect", "--format", "{{.Id}}{{range .RepoDigests}} {{.}}{{end}}", image)
+                        .split("\\s+"));
+        // Docker has no digest for an image that was built locally, only its id.
+        return names.stream()
+                .filter(name -> name.startsWith(repository + "@"))
+                .min(Comparator.naturalOrder())
+                .orElse(names.getFirst());
+    }
+
+    /** Returns a reference without its tag and its digest. */
+    public static String repositoryOf(String image) {
+        return image.replaceFirst("[:@][^/]*$", "");
+    }
+
+    /** Pulls the image unless the node has it, so that the download does not count as the instance's start. */
+    void fetch(String image) throws InterruptedException {
+        try {
+            var _ = run(TIMEOUT, "image", "inspect", "--format", "{{.Id}}", image);
+        } catch (Refusal _) {
+            var _ = run(PULL_TIMEOUT, "pull", "--quiet", image);
+        }
+    }
+
+    /**
+     * Returns the command that runs a container, whose variables {@link #passVariables} adds.
+     *
+     * @param files a folder that the container can read, at the same path
+     */
+    List<String> command(String name, ProcessSpec spec, Path files, List<String> arguments) {
+        List<String> command =
+                new ArrayList<>(List.of("sh", "-c", WITH_VARIABLES, "sh", config.containerRuntime(), "run", "--rm"));
+        BiConsumer<String, Object> option = (key, value) -> command.add(key + "=" + value);
+        option.accept("--name", name);
+        option.accept("--network", "host");
+        option.accept("--env-file", "/dev/stdin");
+        option.accept("--volume", files + ":" + files + ":ro");
+        // The node keeps the output, without its secrets.
+        option.accept("--log-driver", "none");
+        option.accept("--stop-timeout", 0);
+        option.accept("--security-opt", "no-new-privileges");
+        // It shares the node's network.
+        option.accept("--cap-drop", "NET_RAW");
+        option.accept("--cap-drop", "NET_BIND_SERVICE");
+        option.accept("--pids-limit", spec.allowance().tasks());
+        Capacity need = Capacity.neededBy(spec);
+        if (need.memoryBytes() > 0) {
+            option.accept("--memory", need.memoryBytes());
+        }
+        if (need.milliCpus() > 0) {
+            option.accept("--cpus", spec.allowance().cpus());
+        }
+        spec.allowance().read().forEach(path -> option.accept("--volume", path + ":" + path + ":ro"));
+        spec.allowance().write().forEach(path -> option.accept("--volume", path + ":" + path));
+        command.addAll(config.containerOptions());
+        command.add(spec.image().orElseThrow());
+        command.addAll(arguments);
+        return command;
+    }
+
+    static void passVariables(ProcessBuilder builder, Map<String, String> variables) {
+        variables.forEach(
+                (name, value) -> Refusal.unless(
+                        !value.contains("\n") && !value.contains("\r"),
+                        "the value of " + name
+                                + " has several lines, which a container runtime cannot pass: encode it, for example in Base64"));
+        builder.environment()
+                .put(
+                        "_VARIABLES",
+                        variables.entrySet().stream()
+                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .collect(Collectors.joining("\n")));
+    }
+
+    /** Returns the command that kills a container. Killing the runtime's process does not. */
+    List<String> removal(String name) {
+        return List.of(config.containerRuntime(), "rm", "--force", name);
+    }
+
+    void remove(String name) {
+        try {
+            var _ = run(TIMEOUT, "rm", "--force", name);
+        } catch (Refusal _) {
+            // It has removed itself.
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns the last line of its output. */
+    private String run(Duration timeout, String... arguments) throws InterruptedException {
+        List<String> command = Stream.concat(Stream.of(config.containerRuntime()), Stream.of(arguments))
+                .toList();
+        try {
+            Process process =
+                    new ProcessBuilder(command).redirectErrorStream(true).start();
+            try {
+                Refusal.unless(process.waitFor(timeout), String.join(" ", command) + " has timed out");
+                String last = Bytes.wrap(process.getInputStream().readNBytes(OUTPUT_BYTES_MAX))
+                        .toUtf8()
+                        .lines()
+                        .reduce("", (_, next) -> next);
+                Refusal.unless(process.exitValue() == 0, String.join(" ", command) + " has failed: " + last);
+                return last;
+            } finally {
+                process.destroyForcibly();
+            }
+        } catch (IOException e) {
+            throw new Refusal("failed to run " + config.containerRuntime() + ": " + e.getMessage());
+        }
+    }
+}

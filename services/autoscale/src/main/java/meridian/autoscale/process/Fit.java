@@ -1,0 +1,98 @@
+package meridian.autoscale.process;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.autoscale.spec.Target;
+import meridian.component.Formats;
+
+/** Checks whether the minimum sizes of targets fit on the nodes of a region, by placing each instance on the node with the most free slots. */
+public final class Fit {
+    private final String region;
+    private final List<Capacity> free;
+    private final boolean isEnabled;
+
+    public Fit(String region, Collection<Capacity> nodes) {
+        this.region = region;
+        this.free = new ArrayList<>(nodes);
+        this.isEnabled = nodes.stream().anyMatch(node -> node.instances() > 0);
+    }
+
+    /** Takes the capacity for a target that already runs, as far as there is any. */
+    public void reserve(Target target) {
+        if (target.workload() instanceof ProcessSpec spec) {
+            var _ = place(Capacity.neededBy(spec), target.policy().min());
+        }
+    }
+
+    /**
+     * Returns the first problem. A rollout needs one more instance of each target.
+     *
+     * @param runs processes that start at times, by name
+     */
+    public Optional<String> problem(List<Target> targets, Map<String, ProcessSpec> runs) {
+        if (!isEnabled) {
+            return Optional.of(
+                    free.isEmpty()
+                            ? "the cluster has no node in " + region
+                            : "no node in " + region + " has autoscale.process.enabled");
+        }
+        List<Target> largestFirst = targets.stream()
+                .sorted(Comparator.comparingLong(each -> -needOf(each).memoryBytes()))
+                .toList();
+        for (Target target : largestFirst) {
+            if (!place(needOf(target), target.policy().min())) {
+                return Optional.of(describe(
+                        target.name(), "its " + Formats.count(target.policy().min(), "instance"), needOf(target)));
+            }
+        }
+        for (Map.Entry<String, ProcessSpec> run : runs.entrySet()) {
+            Capacity need = Capacity.neededBy(run.getValue());
+            if (free.stream().allMatch(node -> node.slots(need) == 0)) {
+                return Optional.of(describe(run.getKey(), "a run", need));
+            }
+        }
+        return largestFirst.stream()
+                .filter(target -> !place(needOf(target), 1))
+                .findFirst()
+                .map(target -> describe(target.name(), "the further instance that a rollout starts", needOf(target)));
+    }
+
+    private static Capacity needOf(Target target) {
+        return Capacity.neededBy((ProcessSpec) target.workload());
+    }
+
+    private boolean place(Capacity need, int count) {
+        for (int i = 0; i < count; i++) {
+            Optional<Capacity> best = free.stream()
+                    .filter(node -> node.slots(need) > 0)
+                    .max(Comparator.comparingInt(node -> node.slots(need)));
+            if (best.isEmpty()) {
+                return false;
+            }
+            free.set(free.indexOf(best.get()), best.get().minus(need));
+        }
+        return true;
+    }
+
+    private String describe(String name, String what, Capacity need) {
+        String start = name + " does not fit in " + region + ": ";
+        if (need.containers() && free.stream().noneMatch(Capacity::containers)) {
+            return start + "no node has the program of autoscale.process.container-runtime";
+        }
+        long memory = free.stream().mapToLong(Capacity::memoryBytes).max().orElse(0);
+        long milliCpus = free.stream().mapToLong(Capacity::milliCpus).max().orElse(0);
+        String lack = need.memoryBytes() > memory
+                ? Formats.bytes(need.memoryBytes()) + " for " + what + "; the most that one has left is "
+                        + Formats.bytes(memory) + " (autoscale.process.memory-max)"
+                : need.milliCpus() > milliCpus
+                        ? need.milliCpus() / 1000.0 + " CPUs for " + what + "; the most that one has left is "
+                                + milliCpus / 1000.0 + " (autoscale.process.cpus-max)"
+                        : "a slot with enough memory and CPUs for " + what + " (autoscale.process.instances-max)";
+        return start + "no node has " + lack;
+    }
+}

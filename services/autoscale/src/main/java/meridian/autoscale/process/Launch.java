@@ -1,0 +1,228 @@
+package meridian.autoscale.process;
+
+import java.io.File;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.Ticker;
+import meridian.cluster.Site;
+import meridian.cluster.SystemState;
+import meridian.command.PasswordSource;
+import meridian.server.ChildCommand;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.server.sandbox.Sandbox;
+
+/** One start of an instance or a run: its sandbox or container, its variables and its command line. */
+final class Launch {
+    /**
+     * The wrapper may run as root, so variables such as LD_PRELOAD pass it under a prefix, which this script removes. As
+     * arguments every user of the machine could read them.
+     */
+    private static final String ENTRY = """
+            for _name in $1; do eval "export $_name=\\"\\$_INSTANCE_$_name\\""; unset "_INSTANCE_$_name"; done
+            cd "$2" && shift 2 && exec "$@"
+            """;
+
+    /** The last lines explain a failure, and a busy node may need this long for a full pipe. */
+    static final Duration LAST_LINES_TIMEOUT = Duration.ofSeconds(4);
+
+    private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
+    private static final Set<String> INHERITED = Set.of("PATH", "LANG", "LC_CTYPE", "TZ");
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+
+    private final Agent agent;
+    private final ProcessSpec spec;
+    private final String container;
+    private final Path temporary;
+    private final Inputs inputs;
+    private final Map<String, String> variables = new TreeMap<>();
+    private final Redaction redaction;
+
+    /** What needs the cluster, or a registry of images. */
+    private record Inputs(Path directory, Map<String, String> clientVariables, Map<String, String> secrets) {}
+
+    /**
+     * Fetches what the process needs, and declares what it may access.
+     *
+     * @param port 0 for none
+     */
+    Launch(Agent agent, String id, ProcessSpec spec, int port, Sandbox sandbox, Consumer<String> log)
+            throws InterruptedException {
+        this.agent = agent;
+        this.spec = spec;
+        this.container = "meridian-" + id + "-"
+                + Long.toHexString(agent.node.environment().randomness().nextLong());
+        this.temporary = spec.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
+        this.inputs = awaitInputs(log);
+        // Who may read the logs of an application need not have its permissions.
+        Stream<String> token =
+                Stream.ofNullable(spec.origin() == null ? null : inputs.clientVariables.get(PasswordSource.TOKEN));
+        this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), token));
+        assignVariables(id, port);
+        if (spec.image().isPresent()) {
+            sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
+        } else {
+            confine(sandbox, port);
+        }
+    }
+
+    /** Any user of a container can read it, but no other user of the machine. */
+    private Path sharedFolder(Sandbox sandbox) {
+        Path folder = sandbox.homeOf(Optional.empty()).resolve("files");
+        agent.node.environment().disk().createFolders(folder);
+        agent.node.environment().disk().share(folder);
+        return folder;
+    }
+
+    /** An outage of the cluster must not count as a crash of the release. */
+    private Inputs awaitInputs(Consumer<String> log) throws InterruptedException {
+        String reported = "";
+        Ticker ticker = agent.node.environment().ticker();
+        long begun = ticker.nanos();
+        while (true) {
+            try {
+                return fetchInputs();
+            } catch (Refusal | SystemState.Unavailable | UncheckedIOException e) {
+                boolean isFinal = e instanceof Refusal refusal && refusal.code() != Refusal.Code.UNAVAILABLE;
+                if (isFinal || ticker.since(begun).toMillis() > spec.startTimeoutMillis()) {
+                    throw e;
+                }
+                String reason = Tasks.messageOf(e);
+                if (!reason.equals(reported)) {
+                    reported = reason;
+                    log.accept("-- waiting: " + reason);
+                }
+                LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
+            }
+        }
+    }
+
+    private Inputs fetchInputs() throws InterruptedException {
+        ProcessSpec.Origin origin = spec.origin();
+        Path directory = Path.of(spec.directory());
+        Map<String, String> secrets = Map.of();
+        if (origin != null) {
+            ReleaseInputs release = agent.node
+                    .services()
+                    .find(ReleaseInputs.class)
+                    .orElseThrow(() -> new Refusal(Refusal.Code.UNAVAILABLE, "the node is starting"));
+            directory = release.folder(origin);
+            secrets = release.secrets(origin);
+        }
+        if (spec.image().isPresent()) {
+            agent.containers().fetch(spec.image().get());
+        }
+        String account = spec.account();
+        return new Inputs(
+                directory, account == null ? Map.of() : agent.clientVariables.of(account, temporary), secrets);
+    }
+
+    private void assignVariables(String id, int port) {
+        Site site = agent.node.cluster().self();
+        Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
+        if (port > 0) {
+            assigned.put("PORT", Integer.toString(port));
+        }
+        if (spec.account() != null) {
+            // This completes the settings for Spring Boot, which come with an account. With 0 it chooses a free port.
+            assigned.put("SERVER_PORT", Integer.toString(port));
+        }
+        assigned.put("HOST", agent.address(port).host());
+        if (spec.image().isEmpty()) {
+            assigned.put("TMPDIR", temporary.toString());
+            // A JVM ignores TMPDIR, and would fail to write to /tmp.
+            assigned.merge("JDK_JAVA_OPTIONS", "-Djava.io.tmpdir=" + temporary, (trust, own) -> trust + " " + own);
+        }
+        assigned.put("INSTANCE", id);
+        assigned.put("NODE", site.node().name());
+        assigned.put("REGION", site.region());
+        Optional.ofNullable(spec.origin())
+                .ifPresent(origin -> assigned.put("RELEASE", Integer.toString(origin.release())));
+        assigned.putAll(inputs.secrets);
+        variables.putAll(assigned);
+        spec.env().forEach((name, value) -> variables.put(name, substitute(value, assigned)));
+    }
+
+    /** An instance serves clients, so it connects to anything. */
+    private void confine(Sandbox sandbox, int port) {
+        sandbox.inOwnSession().connectAnywhere().bind(port, 1).programsInPath();
+        String program = spec.command().getFirst();
+        // Otherwise a user who may only deploy could open any folder, by naming a file in it.
+        if (spec.origin() == null || !program.contains("/")) {
+            sandbox.program(program, inputs.directory);
+        }
+        if (inputs.directory.getParent() != null) {
+            sandbox.read(inputs.directory);
+        }
+        ProcessSpec.Allowance more = spec.allowance();
+        more.read().stream().map(Path::of).forEach(sandbox::read);
+        more.write().stream().map(Path::of).forEach(sandbox::writeAnything);
+        more.ports().forEach(each -> sandbox.bind(each, 1));
+        sandbox.cpus(more.cpus()).tasks(more.tasks());
+    }
+
+    /** @param lease see {@link ChildCommand#stoppingItsGroup} */
+    ProcessBuilder builder(Optional<Duration> lease) {
+        // All users of the machine can read a command line, so secrets are not substituted there.
+        Map<String, String> visible = new HashMap<>(variables);
+        visible.keySet().removeAll(inputs.secrets.keySet());
+        List<String> words =
+                spec.command().stream().map(word -> substitute(word, visible)).toList();
+        ProcessBuilder builder =
+                new ProcessBuilder().directory(new File("/")).redirectOutput(ProcessBuilder.Redirect.DISCARD);
+        if (spec.image().isPresent()) {
+            Containers runtime = agent.containers();
+            Containers.passVariables(builder, variables);
+            return builder.command(new ArrayList<>(ChildCommand.stoppingItsGroup(
+                    Optional.empty(),
+                    lease,
+                    runtime.removal(container),
+                    runtime.command(container, spec, temporary, words))));
+        }
+        List<String> command = Stream.concat(
+                        Stream.of(
+                                "sh",
+                                "-c",
+                                ENTRY,
+                                "sh",
+                                String.join(" ", variables.keySet()),
+                                inputs.directory.toString()),
+                        words.stream())
+                .toList();
+        builder.environment().keySet().retainAll(INHERITED);
+        variables.forEach((name, value) -> builder.environment().put("_INSTANCE_" + name, value));
+        return builder.command(
+                new ArrayList<>(ChildCommand.stoppingItsGroup(agent.config.user(), lease, List.of(), command)));
+    }
+
+    boolean hasValidCredentials() {
+        return spec.account() == null || agent.clientVariables.areValid(inputs.clientVariables);
+    }
+
+    String redact(String line) {
+        return redaction.apply(line);
+    }
+
+    /** As in Kubernetes, an unknown variable is left as it is. */
+    private static String substitute(String text, Map<String, String> variables) {
+        return VARIABLE.matcher(text)
+                .replaceAll(found -> Matcher.quoteReplacement(variables.getOrDefault(found.group(1), found.group())));
+    }
+}

@@ -1,0 +1,230 @@
+package meridian.deploy;
+
+import com.fasterxml.jackson.annotation.JsonPropertyDescription;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Map;
+import meridian.autoscale.driver.Condition;
+import meridian.autoscale.driver.InstanceStatus;
+import meridian.command.ApiCall;
+import meridian.component.GatewayLoad;
+import meridian.deploy.state.Release;
+import meridian.deploy.state.Run;
+import meridian.server.config.Kind;
+import org.jspecify.annotations.Nullable;
+
+/** The endpoints for what an application runs. Reading needs {@code read} on the application, and a change {@code write}. */
+public final class DeployApi {
+    public static final int SECRET_BYTES_MAX = 32 << 10;
+
+    public static final ApiCall<String, Status> STATUS = ApiCall.named(
+            "GET applications/{name}/status",
+            "Returns an application's release, instances, jobs and secrets.",
+            Status.class);
+    public static final ApiCall<String, ReleaseSummary[]> RELEASES = ApiCall.named(
+            "GET applications/{name}/releases",
+            "Lists an application's releases, the newest first.",
+            ReleaseSummary[].class);
+    public static final ApiCall<ReleaseNumber, ReleaseSummary> RELEASE = new ApiCall<>(
+            "GET applications/{name}/release",
+            "Returns a release, with what it has changed.",
+            ReleaseNumber.class,
+            ReleaseSummary.class);
+    public static final ApiCall<Rollback, Integer> ROLLBACK = new ApiCall<>(
+            "POST applications/{name}/rollback",
+            "Begins a release with the services and jobs of an earlier one, or rolls back the one in progress. Returns its number.",
+            Rollback.class,
+            Integer.class);
+    public static final ApiCall<Restart, Integer> RESTART = new ApiCall<>(
+            "POST applications/{name}/restart",
+            "Begins a release that replaces the instances in turn, and returns its number.",
+            Restart.class,
+            Integer.class);
+    public static final ApiCall<Tail, String[]> LOGS = new ApiCall<>(
+            "GET applications/{name}/logs",
+            "Returns the newest output of an application's instances and runs.",
+            Tail.class,
+            String[].class);
+    public static final ApiCall<NewRun, RunSummary> RUN = new ApiCall<>(
+            "POST applications/{name}/job-runs/start",
+            "Starts a job, or a command in the environment of a service or a job.",
+            NewRun.class,
+            RunSummary.class);
+    public static final ApiCall<RunFilter, RunSummary[]> RUNS = new ApiCall<>(
+            "GET applications/{name}/job-runs",
+            "Lists the runs of an application's jobs and commands, the newest first.",
+            RunFilter.class,
+            RunSummary[].class);
+    public static final ApiCall<RunId, Boolean> CANCEL =
+            new ApiCall<>("POST applications/{name}/job-runs/cancel", "Stops a run.", RunId.class, Boolean.class);
+    public static final ApiCall<String, SecretSummary[]> SECRETS = ApiCall.named(
+            "GET applications/{name}/secrets",
+            "Lists an application's secrets, without their values.",
+            SecretSummary[].class);
+    public static final ApiCall<NewSecret, Boolean> SET_SECRET = new ApiCall<>(
+            "POST applications/{name}/secrets/set",
+            "Sets a secret, and returns whether a release follows that restarts its users.",
+            NewSecret.class,
+            Boolean.class);
+    public static final ApiCall<SecretName, Boolean> DELETE_SECRET = new ApiCall<>(
+            "POST applications/{name}/secrets/delete",
+            "Deletes a secret that nothing uses.",
+            SecretName.class,
+            Boolean.class);
+
+    private DeployApi() {}
+
+    public enum State {
+        /** It has no services and no jobs. */
+        EMPTY,
+        HEALTHY,
+        DEPLOYING,
+        /** Instances or runs are failing. */
+        DEGRADED,
+        /** It was restored from a backup, and has not been started. */
+        STOPPED;
+
+        @JsonValue
+        public String label() {
+            return Kind.written(this);
+        }
+    }
+
+    /**
+     * @param release the newest that has succeeded; 0 for none
+     * @param reason for its state
+     */
+    public record Status(
+            String name, State state, String reason, int release, List<ServiceStatus> services, List<JobStatus> jobs) {}
+
+    /** @param source its build or its image */
+    public record ServiceStatus(String name, String source, List<String> urls, List<RegionStatus> regions) {}
+
+    public record RegionStatus(String region, Condition condition, List<InstanceSummary> instances) {}
+
+    /** @param responses as the gateways have counted them */
+    public record InstanceSummary(InstanceStatus status, GatewayLoad.Responses responses) {}
+
+    /** @param nextMillis null without a schedule */
+    public record JobStatus(
+            String name,
+            String schedule,
+            String timezone,
+            @Nullable Long nextMillis,
+            @Nullable RunSummary last) {}
+
+    /**
+     * @param sources the build or the image of each service and job
+     * @param message what it is waiting for, or its result
+     * @param differences only for a single release, and for users who may change the application
+     */
+    public record ReleaseSummary(
+            int number,
+            long millis,
+            String author,
+            String cause,
+            Release.State state,
+            String message,
+            Map<String, String> sources,
+            List<String> differences) {}
+
+    /** @param startedMillis null if it has not started */
+    public record RunSummary(
+            String id,
+            String job,
+            Run.Trigger trigger,
+            int release,
+            long dueMillis,
+            int attempt,
+            String node,
+            Run.State state,
+            @Nullable Long startedMillis,
+            @Nullable Long endedMillis,
+            @Nullable Integer exitCode,
+            String message) {
+        static RunSummary of(String job, Run run) {
+            return new RunSummary(
+                    run.id(job),
+                    job,
+                    run.trigger(),
+                    run.release(),
+                    run.dueMillis(),
+                    run.attempt(),
+                    run.node(),
+                    run.state(),
+                    run.startedMillis() == 0 ? null : run.startedMillis(),
+                    run.state().isActive() ? null : run.changedMillis(),
+                    run.exitCode(),
+                    run.message());
+        }
+    }
+
+    /** @param millis when it was last set */
+    public record SecretSummary(String application, String name, long millis, String author, List<String> usedBy) {}
+
+    public record ReleaseNumber(
+            String name,
+            @JsonPropertyDescription("The release.") int number) {}
+
+    public record Rollback(
+            String name,
+
+            @JsonPropertyDescription("The release to return to (default: the last one with other services or jobs).")
+            @Nullable
+            Integer to) {}
+
+    public record Restart(
+            String name,
+
+            @JsonPropertyDescription("Only this service (default: all).") @Nullable
+            String service) {}
+
+    public record Tail(
+            String name,
+
+            @JsonPropertyDescription("Only of this service or job.") @Nullable
+            String of,
+
+            @JsonPropertyDescription("Only of this instance or run.") @Nullable
+            String process,
+
+            @JsonPropertyDescription("Only from this time on, in milliseconds since 1970.") @Nullable
+            Long since,
+
+            @JsonPropertyDescription("At most this many (default: 200).") @Nullable
+            Integer lines) {}
+
+    public record NewRun(
+            String name,
+
+            @JsonPropertyDescription("The job or the service.")
+            String job,
+
+            @JsonPropertyDescription("The program and its arguments (default: the job's).") @Nullable
+            List<String> command,
+
+            @JsonPropertyDescription("Default: the job's, or an hour.") @Nullable
+            Long timeoutSeconds) {}
+
+    public record RunFilter(
+            String name,
+
+            @JsonPropertyDescription("Only of this job or service.") @Nullable
+            String job) {}
+
+    public record RunId(
+            String name,
+
+            @JsonPropertyDescription("Its id, such as report-7.")
+            String run) {}
+
+    public record NewSecret(
+            String name,
+
+            @JsonPropertyDescription("The name of its variable.")
+            String secret,
+
+            String value) {}
+
+    public record SecretName(String name, String secret) {}
+}

@@ -1,0 +1,215 @@
+package meridian.deploy;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import meridian.access.Permission.Action;
+import meridian.autoscale.ServiceTarget;
+import meridian.autoscale.process.InstanceLogs;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.Spelling;
+import meridian.component.api.Declaration;
+import meridian.component.api.Endpoints;
+import meridian.component.api.Releases;
+import meridian.component.api.Request;
+import meridian.deploy.build.BuildApi;
+import meridian.deploy.spec.Program;
+import meridian.deploy.state.DeployState;
+import meridian.deploy.state.Run;
+import meridian.node.application.ApplicationFile;
+import meridian.node.application.Applications;
+import meridian.server.Refusal;
+
+/** Serves {@link DeployApi} and {@link BuildApi}. */
+final class DeployOperations {
+    private static final int LOG_LINES = 200;
+    private static final int COMMAND_LENGTH_MAX = 4000;
+
+    private final Parts parts;
+    private final DeployState state;
+    private final ReleaseResource releases;
+    private final StatusReader statuses;
+
+    DeployOperations(Parts parts, ReleaseResource releases) {
+        this.parts = parts;
+        this.state = parts.state();
+        this.releases = releases;
+        this.statuses = new StatusReader(parts);
+    }
+
+    void register() {
+        parts.node().api().serveReleases(releases);
+        Endpoints api = parts.node().api().forUsersOf(Releases.PERMISSION);
+        api.read(DeployApi.STATUS, (request, name) -> statuses.status(readable(request, name)));
+        api.read(
+                DeployApi.RELEASES,
+                (request, name) -> state.releases(readable(request, name)).stream()
+                        .map(release -> statuses.summary(name, release, false))
+                        .toArray(DeployApi.ReleaseSummary[]::new));
+        api.read(
+                DeployApi.RELEASE,
+                (request, wanted) -> statuses.summary(
+                        wanted.name(),
+                        state.find(readable(request, wanted.name()), wanted.number())
+                                .orElseThrow(() -> Refusal.notFound("release", Integer.toString(wanted.number()))),
+                        request.may(Releases.PERMISSION, Action.WRITE, wanted.name())));
+        api.audited(
+                DeployApi.ROLLBACK,
+                (request, wanted) ->
+                        releases.rollBack(request, existing(writable(request, wanted.name())), wanted.to()));
+        api.audited(
+                DeployApi.RESTART,
+                (request, wanted) ->
+                        releases.restart(request, existing(writable(request, wanted.name())), wanted.service()));
+        api.local(DeployApi.LOGS, this::logs);
+        registerRuns(api);
+        registerUploads(api);
+    }
+
+    /** The audit log names the command, since no release records it. */
+    private DeployApi.RunSummary run(Request request, DeployApi.NewRun wanted) {
+        String application = existing(writable(request, wanted.name()));
+        Optional<Long> seconds = Optional.ofNullable(wanted.timeoutSeconds());
+        Declaration.require(
+                seconds.stream().allMatch(each -> each > 0 && each <= Integer.MAX_VALUE),
+                "The timeout is out of range.");
+        List<String> command = Objects.requireNonNullElse(wanted.command(), List.of());
+        String line = (wanted.job() + " " + String.join(" ", command)).strip();
+        Declaration.require(
+                line.length() <= COMMAND_LENGTH_MAX && !line.contains("\0"),
+                "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
+        return request.audited(
+                "Applications/run",
+                application + ": " + line,
+                () -> DeployApi.RunSummary.of(
+                        wanted.job(),
+                        parts.scheduler()
+                                .request(application, wanted.job(), command, seconds.map(Duration::ofSeconds))));
+    }
+
+    private void registerRuns(Endpoints api) {
+        api.read(DeployApi.RUN, this::run);
+        api.read(
+                DeployApi.RUNS,
+                (request, filter) -> state.runsOf(readable(request, filter.name())).entrySet().stream()
+                        .filter(each -> filter.job() == null || each.getKey().equals(filter.job()))
+                        .flatMap(each -> each.getValue().runs().reversed().stream()
+                                .map(run -> DeployApi.RunSummary.of(each.getKey(), run)))
+                        .sorted(Comparator.comparingLong(run -> -run.dueMillis()))
+                        .toArray(DeployApi.RunSummary[]::new));
+        api.audited(DeployApi.CANCEL, (request, wanted) -> {
+            String job = wanted.run().replaceFirst("-\\d+$", "");
+            Predicate<Run> isIt = run -> run.id(job).equals(wanted.run());
+            state.changeRuns(existing(writable(request, wanted.name())), job, runs -> {
+                Refusal.unless(
+                        runs.active().stream().anyMatch(isIt), "There is no active run \"" + wanted.run() + "\".");
+                return runs.map(run -> isIt.test(run)
+                        ? run.cancelled(parts.node().environment().clock().unixMillis(), "a user has cancelled it")
+                        : run);
+            });
+            return true;
+        });
+    }
+
+    /** Secrets and builds may precede the application. */
+    private void registerUploads(Endpoints api) {
+        api.read(DeployApi.SECRETS, (request, name) -> {
+            request.require(Releases.PERMISSION, Action.READ, name);
+            Map<String, ProcessSpec> processes =
+                    state.current(valid(name)).programs().processes();
+            return parts.secrets().of(name).entrySet().stream()
+                    .map(each -> new DeployApi.SecretSummary(
+                            name,
+                            each.getKey(),
+                            each.getValue().number(),
+                            each.getValue().author(),
+                            processes.entrySet().stream()
+                                    .filter(process -> Program.originOf(process.getValue())
+                                            .secrets()
+                                            .containsKey(each.getKey()))
+                                    .map(Map.Entry::getKey)
+                                    .toList()))
+                    .toArray(DeployApi.SecretSummary[]::new);
+        });
+        api.read(DeployApi.SET_SECRET, (request, wanted) -> {
+            String name = writable(request, wanted.name());
+            String secret = Program.VARIABLE.parser().apply(wanted.secret());
+            return request.audited(
+                    "Secrets/set",
+                    name + ": " + secret,
+                    () -> parts.secrets().set(name, secret, wanted.value(), request.owner()));
+        });
+        api.read(DeployApi.DELETE_SECRET, (request, wanted) -> {
+            String name = writable(request, wanted.name());
+            String secret = Program.VARIABLE.parser().apply(wanted.secret());
+            return request.audited("Secrets/delete", name + ": " + secret, () -> {
+                parts.secrets().delete(name, secret);
+                return true;
+            });
+        });
+        api.read(BuildApi.BEGIN, (request, upload) -> {
+            var _ = writable(request, upload.name());
+            return parts.builds().begin(upload);
+        });
+        api.local(BuildApi.PART, (request, part) -> {
+            var _ = writable(request, part.name());
+            parts.builds().put(part);
+            return true;
+        });
+        api.audited(BuildApi.FINISH, (request, upload) -> {
+            parts.builds().finish(writable(request, upload.name()), upload.hash());
+            return true;
+        });
+    }
+
+    private static String valid(String application) {
+        try {
+            return ApplicationFile.NAME.parser().apply(application);
+        } catch (IllegalArgumentException _) {
+            throw new Refusal(
+                    Refusal.Code.INVALID, "The name of an application is " + ApplicationFile.NAME.expects() + ".");
+        }
+    }
+
+    private String existing(String application) {
+        if (!Applications.exists(parts.node(), application)) {
+            throw Refusal.notFound("application", application);
+        }
+        return application;
+    }
+
+    private String readable(Request request, String application) {
+        request.require(Releases.PERMISSION, Action.READ, application);
+        return existing(application);
+    }
+
+    private static String writable(Request request, String application) {
+        Parts.requireWrite(request, application);
+        return valid(application);
+    }
+
+    /** It needs no leader, since logs matter most during an outage. */
+    private String[] logs(Request request, DeployApi.Tail tail) {
+        String application = readable(request, tail.name());
+        String process = Objects.requireNonNullElse(tail.process(), "");
+        String of = Objects.requireNonNullElse(tail.of(), "");
+        if (!of.isEmpty()) {
+            Set<String> known = state.namesWithLogs(application);
+            Refusal.unless(known.contains(of), Spelling.unknown("service or job", of, known));
+        }
+        return parts.targets()
+                .agent()
+                .logs()
+                .read(new InstanceLogs.Query(
+                        ServiceTarget.nameOf(application, of),
+                        process,
+                        Objects.requireNonNullElse(tail.since(), 0L),
+                        Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
+                .toArray(String[]::new);
+    }
+}

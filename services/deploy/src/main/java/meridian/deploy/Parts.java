@@ -1,0 +1,52 @@
+package meridian.deploy;
+
+import meridian.access.Permission.Action;
+import meridian.autoscale.ServiceTargets;
+import meridian.component.NodeContext;
+import meridian.component.api.Denials;
+import meridian.component.api.Releases;
+import meridian.component.api.Request;
+import meridian.deploy.build.BuildStore;
+import meridian.deploy.rollout.Instances;
+import meridian.deploy.rollout.Rollouts;
+import meridian.deploy.run.Scheduler;
+import meridian.deploy.state.DeployState;
+import meridian.deploy.state.Deployment;
+
+/** What the operations and the background jobs of a node share. */
+record Parts(
+        NodeContext node,
+        DeployState state,
+        ServiceTargets targets,
+        Secrets secrets,
+        BuildStore builds,
+        Instances instances,
+        Rollouts rollouts,
+        Scheduler scheduler) {
+    static Parts of(NodeContext node, DeployConfig config) {
+        DeployState state = new DeployState(node.state(), node.environment().clock());
+        ServiceTargets targets = node.services().use(ServiceTargets.class);
+        Instances instances = new Instances(node, targets);
+        return new Parts(
+                node,
+                state,
+                targets,
+                new Secrets(node, state, config),
+                new BuildStore(node, config.buildBytesMax()),
+                instances,
+                new Rollouts(node, state, targets, instances, config.runLease()),
+                new Scheduler(node, state, targets.agent(), config.runLease()));
+    }
+
+    Deployment deployment(String application) {
+        return state.deployment(application).get().orElse(Deployment.NONE);
+    }
+
+    /** Running code on the nodes needs the owner's secret while access control is off. */
+    static void requireWrite(Request request, String application) {
+        request.require(Releases.PERMISSION, Action.WRITE, application);
+        if (request.user().isOpen()) {
+            request.require(application, Denials.ofOwner(request.user(), "running an application"));
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package meridian.deploy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.access.Authorizer;
+import meridian.autoscale.ServiceTarget;
+import meridian.autoscale.ServiceTargets;
+import meridian.autoscale.process.Containers;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.component.ServiceRoutes;
+import meridian.component.api.Request;
+import meridian.deploy.rollout.ReleaseChange;
+import meridian.deploy.spec.Programs;
+import meridian.deploy.spec.Service;
+import meridian.node.application.ApplicationFile;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.server.config.InvalidConfigException;
+
+/** Finds the reasons why the cluster cannot run a release, or why its user may not make it. */
+record ReleaseChecks(Parts parts, Request request, String application) {
+    /** @throws IllegalArgumentException with a line for each problem */
+    void require(Programs next) {
+        Programs current = parts.state().current(application).programs();
+        List<String> problems = new ArrayList<>();
+        if (!request.user().isUnlimited()) {
+            problems.addAll(denials(current, next));
+        }
+        next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
+        if (!next.routes().isEmpty()) {
+            attempt(problems, () -> checkRoutes(next.routes()));
+        }
+        Map<String, Map<String, ProcessSpec>> runs = new TreeMap<>();
+        next.jobs()
+                .forEach((name, job) -> job.regions()
+                        .forEach(region -> runs.computeIfAbsent(region, _ -> new TreeMap<>())
+                                .put(ServiceTarget.nameOf(application, name), job.process())));
+        problems.addAll(parts.targets().problems(application, ReleaseChange.targets(application, next), runs));
+        String section = next.services().isEmpty() ? Programs.JOBS : Programs.SERVICES;
+        InvalidConfigException.throwIfAny(problems.stream()
+                .distinct()
+                .map(text -> new InvalidConfigException.Problem(0, section, text))
+                .toList());
+    }
+
+    private static void attempt(List<String> problems, Runnable check) {
+        try {
+            check.run();
+        } catch (Refusal | IllegalArgumentException e) {
+            problems.add(Tasks.messageOf(e));
+        }
+    }
+
+    /** Whatever reaches beyond the application is root's decision: the nodes' files, the gateway's hosts, and the data of others. */
+    private List<String> denials(Programs current, Programs next) {
+        List<String> denials = new ArrayList<>();
+        next.processes().forEach((name, process) -> {
+            ProcessSpec.Allowance wanted = process.allowance().withCpus(0);
+            boolean isGranted = wanted.equals(ProcessSpec.Allowance.DEFAULT)
+                    || Optional.ofNullable(current.processes().get(name))
+                            .filter(old -> old.allowance().withCpus(0).equals(wanted))
+                            .isPresent();
+            if (!isGranted) {
+                denials.add("Permission denied: changing the sandbox of " + name + " requires the root role.");
+            }
+        });
+        // The nodes may hold the images of others, and a container can listen on any port.
+        repositories(next)
+                .filter(repository -> repositories(current).noneMatch(repository::equals))
+                .forEach(repository ->
+                        denials.add("Permission denied: the new image " + repository + " requires the root role."));
+        next.routes().stream()
+                .filter(route -> current.routes().stream().noneMatch(old -> isSame(old, route)))
+                .forEach(route ->
+                        denials.add("Permission denied: the new route " + written(route) + " requires the root role."));
+        Authorizer account = parts.node().access().authorizer(Request.callerOf(ApplicationFile.accountOf(application)));
+        List<String> policies =
+                current.services().values().stream().map(Service::policy).toList();
+        ReleaseChange.targets(application, next).stream()
+                .filter(target -> !policies.contains(target.policy()))
+                .forEach(target -> ServiceTargets.signalDenial(account, target)
+                        .ifPresent(denial -> denials.add(
+                                "The application's role cannot read the signals of " + target.name() + ". " + denial)));
+        return denials;
+    }
+
+    private static Stream<String> repositories(Programs programs) {
+        return programs.origins()
+                .flatMap(origin -> Stream.ofNullable(origin.image()))
+                .map(Containers::repositoryOf);
+    }
+
+    private static boolean isSame(ServiceRoutes.Route one, ServiceRoutes.Route other) {
+        return one.host().equals(other.host()) && one.path().equals(other.path());
+    }
+
+    private static String written(ServiceRoutes.Route route) {
+        return route.host().isEmpty() && route.path().isEmpty() ? "/" : route.host() + route.path();
+    }
+
+    private void checkRoutes(List<ServiceRoutes.Route> own) {
+        Map<String, List<ServiceRoutes.Route>> others = parts.rollouts().routes();
+        others.remove(application);
+        List<ServiceRoutes.Route> all =
+                new ArrayList<>(others.values().stream().flatMap(List::stream).toList());
+        for (ServiceRoutes.Route route : own) {
+            all.stream().filter(other -> isSame(other, route)).findFirst().ifPresent(other -> {
+                throw new Refusal("the route " + written(route) + " already leads to " + other.service());
+            });
+            all.add(route);
+        }
+        parts.node()
+                .services()
+                .find(ServiceRoutes.class)
+                .orElseThrow(
+                        () -> new Refusal("a gateway with edge.config takes no routes from applications: use edge.key"))
+                .check(all);
+    }
+}

@@ -1,0 +1,349 @@
+package meridian.deploy;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.autoscale.process.Agent;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.NodeId;
+import meridian.base.Poll;
+import meridian.base.Spelling;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Rpc;
+import meridian.component.api.Change;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.Releases;
+import meridian.component.api.Request;
+import meridian.deploy.spec.Programs;
+import meridian.deploy.spec.ProgramsKind;
+import meridian.deploy.state.DeployState;
+import meridian.deploy.state.Deployment;
+import meridian.deploy.state.Release;
+import meridian.deploy.state.Rollout;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the releases of applications: for {@code apply}, a rollback, a restart, or a changed secret. */
+final class ReleaseResource implements Releases<EmbeddedFile> {
+    /** The leader's own timeouts end a rollout much earlier, unless its release command is allowed to take longer. */
+    private static final Duration ROLLOUT_TIMEOUT = Duration.ofDays(1);
+
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration PIN_TIMEOUT = Duration.ofMinutes(9);
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
+    private static final int ATTEMPTS_MAX = 20;
+
+    private final Parts parts;
+    private final DeployState state;
+    private final Agent agent;
+    private final StatusReader statuses;
+    private final Rpc<String, String> pin;
+    private final Rpc<String, Boolean> hasProcesses;
+
+    ReleaseResource(Parts parts) {
+        this.parts = parts;
+        this.state = parts.state();
+        this.agent = parts.targets().agent();
+        this.statuses = new StatusReader(parts);
+        this.pin =
+                parts.node().cluster().rpc(Rpc.Spec.of("deploy-pin-image", String.class, String.class), this::pinHere);
+        this.hasProcesses = parts.node()
+                .cluster()
+                .rpc(
+                        Rpc.Spec.of("deploy-has-processes", String.class, Boolean.class),
+                        application -> agent.specs().stream()
+                                .flatMap(spec -> Stream.ofNullable(spec.origin()))
+                                .anyMatch(origin -> origin.application().equals(application)));
+    }
+
+    @Override
+    public ProgramsKind kind() {
+        return ProgramsKind.KIND;
+    }
+
+    @Override
+    public Collection<String> names() {
+        return state.deployments().keySet();
+    }
+
+    /** Returns the sections of the release that runs, or that is being rolled out. */
+    @Override
+    public Optional<EmbeddedFile> find(String application) {
+        Deployment deployment = parts.deployment(application);
+        Rollout rollout = deployment.rollout();
+        int wanted = rollout == null || rollout.stage() == Rollout.Stage.ROLLBACK
+                ? deployment.current()
+                : deployment.newest();
+        return Optional.of(EmbeddedFile.parse(state.release(application, wanted).sections()));
+    }
+
+    private static Programs programsOf(Change<EmbeddedFile> change) {
+        return Programs.parse(change.name(), change.wanted().settings(), List.of());
+    }
+
+    @Override
+    public void check(Request request, Change<EmbeddedFile> change) {
+        Parts.requireWrite(request, change.name());
+        new ReleaseChecks(parts, request, change.name()).require(programsOf(change));
+    }
+
+    @Override
+    public String release(
+            Request request, Change<EmbeddedFile> change, List<String> differences, Consumer<String> progress) {
+        String application = change.name();
+        Programs declared = programsOf(change);
+        String sections = YamlTree.write(change.wanted().settings());
+        Map<String, String> images = new HashMap<>();
+        Programs pinned = declared.withOrigins(origin -> pinned(origin, images, progress));
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            Deployment seen = awaitIdle(application, progress);
+            Release current = state.release(application, seen.current());
+            Programs programs = pinned.withOrigins(parts.secrets()::newest);
+            boolean runsTheSame =
+                    programs.numbered(0, current.programs(), _ -> false).equals(current.programs())
+                            && (state.isStarted(application) || programs.hasNone());
+            if (runsTheSame && differences.isEmpty()) {
+                return statuses.result(application, "");
+            }
+            if (!runsTheSame) {
+                check(request, change);
+            }
+            OptionalInt number = begin(
+                    application,
+                    seen,
+                    programs,
+                    _ -> false,
+                    new Reason(request.owner(), "apply", differences, sections));
+            if (number.isPresent()) {
+                return awaitEnd(application, number.getAsInt(), progress);
+            }
+        }
+        throw busy(application);
+    }
+
+    private record Reason(String author, String cause, List<String> differences, String sections) {}
+
+    private OptionalInt begin(
+            String application, Deployment seen, Programs programs, Predicate<String> restarted, Reason reason) {
+        programs.origins()
+                .flatMap(origin -> Stream.ofNullable(origin.build()))
+                .distinct()
+                .forEach(hash -> parts.builds().use(application, hash));
+        return state.begin(
+                application,
+                seen,
+                new DeployState.Draft(
+                        reason.author,
+                        reason.cause,
+                        reason.differences,
+                        reason.sections,
+                        (number, current) -> programs.numbered(number, current, restarted),
+                        reason.cause.equals("apply")));
+    }
+
+    private static Refusal busy(String application) {
+        return new Refusal(
+                Refusal.Code.BUSY,
+                "Another release of \"" + application + "\" is in progress: try again when it has ended.");
+    }
+
+    private ProcessSpec.Origin pinned(
+            ProcessSpec.Origin origin, Map<String, String> images, Consumer<String> progress) {
+        String image = origin.image();
+        if (image == null) {
+            return origin;
+        }
+        String reference = images.computeIfAbsent(image, _ -> {
+            progress.accept("Resolving " + image + ".");
+            NodeId node = agent.capacities(parts.node().cluster().nodes(ClusterMember::isAlive)).entrySet().stream()
+                    .filter(each -> each.getValue().containers())
+                    .map(Map.Entry::getKey)
+                    .min(Comparator.comparing(
+                            each -> !each.equals(parts.node().cluster().self().node())))
+                    .orElseThrow(() -> new Refusal("No node has a container runtime."));
+            try {
+                return pin.call(node, image, PIN_TIMEOUT).join();
+            } catch (CompletionException e) {
+                throw new Refusal("Failed to resolve the image on " + node + ": " + Tasks.messageOf(e));
+            }
+        });
+        return new ProcessSpec.Origin(origin.application(), origin.release(), null, reference, origin.secrets());
+    }
+
+    private String pinHere(String image) {
+        try {
+            return agent.containers().pin(image);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new Refusal("the node is stopping");
+        }
+    }
+
+    /** Waits until no rollout is in progress, or until a later one than this release's is. */
+    private Deployment await(String application, int release, Consumer<String> progress) {
+        AtomicReference<Deployment> seen = new AtomicReference<>(Deployment.NONE);
+        AtomicReference<String> shown = new AtomicReference<>("");
+        boolean hasEnded = Poll.until(ROLLOUT_TIMEOUT, () -> {
+            Deployment now = seen.updateAndGet(_ -> parts.deployment(application));
+            Rollout rollout = now.rollout();
+            if (rollout == null || now.newest() > release || !state.isStarted(application)) {
+                return true;
+            }
+            String activity = StatusReader.activityOf(now);
+            if (!rollout.activity().isEmpty() && !activity.equals(shown.getAndSet(activity))) {
+                progress.accept(activity);
+            }
+            return false;
+        });
+        Refusal.unless(hasEnded, "The release continues: see `meridian app releases " + application + "`.");
+        return Objects.requireNonNull(seen.get());
+    }
+
+    private Deployment awaitIdle(String application, Consumer<String> progress) {
+        parts.node().state().catchUp();
+        return await(application, Integer.MAX_VALUE, progress);
+    }
+
+    private String awaitEnd(String application, int number, Consumer<String> progress) {
+        Refusal.unless(
+                Poll.until(STOP_TIMEOUT, () -> parts.deployment(application).newest() >= number),
+                "This node has not seen its own release.");
+        var _ = await(application, number, progress);
+        Release release = state.release(application, number);
+        String result = StatusReader.outcomeOf(application, release);
+        Refusal.unless(release.state() == Release.State.SUCCEEDED, result);
+        return release.programs().hasNone() ? "" : statuses.result(application, result);
+    }
+
+    private Deployment requireIdle(String application) {
+        Deployment seen = parts.deployment(application);
+        if (seen.rollout() != null && state.isStarted(application)) {
+            throw busy(application);
+        }
+        return seen;
+    }
+
+    /** Returns the number of the new release, or that of the one in progress, which is rolled back instead. */
+    int rollBack(Request request, String application, @Nullable Integer to) {
+        String by = request.owner().isEmpty() ? "a user" : request.owner();
+        if (to == null && state.isStarted(application)) {
+            int aborted = parts.node().state().transact(txn -> {
+                Deployment now = state.deployment(application).get(txn).orElse(Deployment.NONE);
+                Rollout rollout = now.rollout();
+                if (rollout != null && rollout.stage() != Rollout.Stage.ROLLBACK) {
+                    state.put(txn, application, now.with(rollout.fail(by + " has rolled it back")));
+                }
+                return rollout == null ? 0 : now.newest();
+            });
+            if (aborted > 0) {
+                return aborted;
+            }
+        }
+        Deployment seen = requireIdle(application);
+        Release current = state.release(application, seen.current());
+        Release earlier = state.releases(application).stream()
+                .filter(each -> each.state() == Release.State.SUCCEEDED)
+                .filter(each ->
+                        to == null ? !each.programs().hasNone() && !isSameCode(each, current) : each.number() == to)
+                .findFirst()
+                .orElseThrow(() -> new Refusal(
+                        to == null
+                                ? "No earlier release has other services or jobs."
+                                : "There is no successful release " + to + "."));
+        Programs programs = earlier.programs().withOrigins(parts.secrets()::newest);
+        new ReleaseChecks(parts, request, application).require(programs);
+        return begin(
+                        application,
+                        seen,
+                        programs,
+                        _ -> false,
+                        new Reason(request.owner(), "rollback to " + earlier.number(), List.of(), earlier.sections()))
+                .orElseThrow(() -> busy(application));
+    }
+
+    private static boolean isSameCode(Release one, Release other) {
+        return one.sections().equals(other.sections())
+                && StatusReader.sourcesOf(one).equals(StatusReader.sourcesOf(other));
+    }
+
+    int restart(Request request, String application, @Nullable String service) {
+        Deployment seen = requireIdle(application);
+        Release current = state.release(application, seen.current());
+        Set<String> services = current.programs().services().keySet();
+        Refusal.unless(!current.programs().hasNone(), "Application \"" + application + "\" has no services.");
+        Refusal.unless(
+                service == null || services.contains(service),
+                Spelling.unknown("service", String.valueOf(service), services));
+        Reason reason = new Reason(
+                request.owner(), service == null ? "restart" : "restart of " + service, List.of(), current.sections());
+        return begin(
+                        application,
+                        seen,
+                        current.programs().withOrigins(parts.secrets()::newest),
+                        name -> service == null || name.equals(service),
+                        reason)
+                .orElseThrow(() -> busy(application));
+    }
+
+    /** Runs on the leader. Secrets that change during a rollout get one release together, after it. */
+    void releaseSecrets(String application, Deployment seen) {
+        String author = seen.secretsChangedBy();
+        if (author == null || seen.rollout() != null) {
+            return;
+        }
+        Release current = state.release(application, seen.current());
+        Programs programs = current.programs().withOrigins(parts.secrets()::newest);
+        List<String> changed = programs.origins()
+                .flatMap(origin -> origin.secrets().entrySet().stream())
+                .filter(secret -> current.programs()
+                        .origins()
+                        .noneMatch(old -> old.secrets().entrySet().contains(secret)))
+                .map(secret -> "Update secret \"" + secret.getKey() + "\"")
+                .distinct()
+                .toList();
+        if (changed.isEmpty()) {
+            state.replace(application, seen, _ -> seen.withSecretsChangedBy(null));
+        } else {
+            var _ = begin(
+                    application,
+                    seen,
+                    programs,
+                    _ -> false,
+                    new Reason(author, "secrets", changed, current.sections()));
+        }
+    }
+
+    /** Returns when the nodes that are alive have stopped its processes. */
+    @Override
+    public void delete(Request request, String application) {
+        parts.targets().replace(application, state.stop(application), List.of());
+        parts.node().state().catchUp();
+        parts.rollouts().storeRoutes();
+        Refusal.unless(
+                Poll.until(
+                        STOP_TIMEOUT,
+                        () -> !hasProcesses
+                                .callAll(application, RPC_TIMEOUT)
+                                .join()
+                                .containsValue(true)),
+                "Its processes have not stopped.");
+        parts.builds().deleteAll(application);
+        parts.secrets().deleteAll(application);
+        parts.targets().forget(application);
+        state.delete(application);
+    }
+}

@@ -1,0 +1,284 @@
+package meridian.deploy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.autoscale.ServiceTarget;
+import meridian.autoscale.process.Agent;
+import meridian.autoscale.process.ReleaseInputs;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.NodeId;
+import meridian.cluster.Job;
+import meridian.cluster.Jobs;
+import meridian.component.ComponentStatus;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.deploy.build.BuildCache;
+import meridian.deploy.run.Runner;
+import meridian.deploy.spec.Program;
+import meridian.deploy.spec.Programs;
+import meridian.deploy.state.DeployState;
+import meridian.deploy.state.Deployment;
+import meridian.deploy.state.Release;
+import meridian.deploy.state.Run;
+import meridian.deploy.state.Runs;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+
+/** Deployment on one node: its background jobs, and what its processes get. Its status and metrics need no login, so they name no application. */
+final class RunningDeploy implements RunningComponent, ReleaseInputs {
+    private static final Duration ROLLOUT_INTERVAL = Duration.ofMillis(250);
+    private static final Duration SCHEDULE_INTERVAL = Duration.ofMillis(500);
+
+    /** A former leader may have written a target or a route late, which such a round corrects. */
+    private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
+
+    private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(10);
+    private static final Duration MISSED_REPORTED = Duration.ofDays(1);
+    private static final int RELEASES_WITH_BUILDS = 10;
+
+    private final NodeContext node;
+    private final DeployConfig config;
+    private final Parts parts;
+    private final DeployState state;
+    private final Agent agent;
+    private final ReleaseResource releases;
+    private final BuildCache cache;
+    private final Runner runner;
+    private final CompletableFuture<Job> rollouts = new CompletableFuture<>();
+    private final CompletableFuture<Job> schedules = new CompletableFuture<>();
+    private final CompletableFuture<Job> runs = new CompletableFuture<>();
+    private final List<Runnable> unwatch;
+    private volatile Details details = new Details(0, 0, 0, 0, 0);
+
+    /** The counts of the whole cluster. */
+    record Details(int applications, int deploying, int stopped, int failingJobs, int missedRuns) {}
+
+    RunningDeploy(DeployConfig config, NodeContext node) {
+        this.node = node;
+        this.config = config;
+        this.parts = Parts.of(node, config);
+        this.state = parts.state();
+        this.agent = parts.targets().agent();
+        this.releases = new ReleaseResource(parts);
+        this.cache = new BuildCache(node, parts.builds(), agent.user().isPresent());
+        this.runner = new Runner(node, state, agent, () -> runs.thenAccept(Job::trigger));
+        node.services().offer(ReleaseInputs.class, this);
+        new DeployOperations(parts, releases).register();
+
+        Jobs jobs = node.jobs();
+        rollouts.complete(jobs.onLeader("rollouts", IDLE_INTERVAL, this::rollOut));
+        schedules.complete(jobs.onLeader("schedules", IDLE_INTERVAL, _ -> schedule()));
+        runs.complete(jobs.every("runs", Jobs.UNTIL_TRIGGERED, runner::reconcile));
+        Job local = jobs.every("local-files", IDLE_INTERVAL, this::keepLocalFiles);
+        Job count = jobs.every("count", CLEANUP_INTERVAL, this::count);
+        jobs.onLeader("cleanup", Collections.min(List.of(CLEANUP_INTERVAL, config.buildRetention())), _ -> cleanUp());
+        this.unwatch = List.of(
+                node.state()
+                        .watch(
+                                DeployState.DEPLOYMENTS,
+                                () -> Stream.of(rollouts.join(), schedules.join(), local, count)
+                                        .forEach(Job::trigger)),
+                node.state()
+                        .watch(
+                                DeployState.RUNS,
+                                () -> Stream.of(schedules.join(), runs.join(), count)
+                                        .forEach(Job::trigger)));
+        node.metrics()
+                .observe(() -> details)
+                .gauge("meridian.deploy.rollouts", "Rollouts in progress in the cluster", Details::deploying)
+                .gauge(
+                        "meridian.deploy.jobs.failing",
+                        "Jobs in the cluster whose last run has not succeeded",
+                        Details::failingJobs)
+                .gauge(
+                        "meridian.deploy.runs.missed",
+                        "Missed runs of the last day in the cluster's history of runs",
+                        Details::missedRuns);
+    }
+
+    /** Returns whether the work has returned true for any application. One application's failure does not hold up the others. */
+    private boolean forEachStarted(BiPredicate<String, Deployment> work) {
+        boolean any = false;
+        List<RuntimeException> failures = new ArrayList<>();
+        for (Map.Entry<String, Deployment> each : state.deployments().entrySet()) {
+            try {
+                any |= state.isStarted(each.getKey()) && work.test(each.getKey(), each.getValue());
+            } catch (RuntimeException e) {
+                failures.add(e);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        return any;
+    }
+
+    private void rollOut(long term) {
+        boolean isBusy = forEachStarted((application, deployment) -> {
+            parts.rollouts().advance(application, deployment, term);
+            releases.releaseSecrets(application, deployment);
+            return deployment.rollout() != null;
+        });
+        parts.rollouts().storeRoutes();
+        rollouts.join().setInterval(isBusy ? ROLLOUT_INTERVAL : IDLE_INTERVAL);
+    }
+
+    private void schedule() {
+        boolean isBusy = forEachStarted(parts.scheduler()::advance);
+        schedules.join().setInterval(isBusy ? SCHEDULE_INTERVAL : IDLE_INTERVAL);
+    }
+
+    private void cleanUp() {
+        if (node.restore().isPending()) {
+            return;
+        }
+        state.deployments().forEach((application, deployment) -> {
+            state.prune(application, deployment);
+            parts.secrets().prune(application);
+        });
+        parts.builds()
+                .expire(
+                        node.environment().clock().unixMillis()
+                                - config.buildRetention().toMillis(),
+                        application -> Stream.concat(
+                                        state.inUse(application).stream(),
+                                        state.releases(application).stream()
+                                                .filter(each -> each.state() == Release.State.SUCCEEDED)
+                                                .limit(RELEASES_WITH_BUILDS))
+                                .flatMap(release -> release.programs().origins())
+                                .flatMap(origin -> Stream.ofNullable(origin.build()))
+                                .collect(Collectors.toSet()));
+    }
+
+    /** Fetches the builds of this region before its turn in a rollout, and deletes the builds and the logs that nothing needs. */
+    private void keepLocalFiles() {
+        Map<String, Deployment> deployments = state.deployments();
+        Set<BuildCache.Key> wanted = new HashSet<>();
+        Set<String> logs = new HashSet<>();
+        deployments.forEach((application, deployment) -> {
+            state.namesWithLogs(application).forEach(name -> logs.add(ServiceTarget.nameOf(application, name)));
+            for (int number : deployment.live()) {
+                Programs programs = state.release(application, number).programs();
+                programs.processes().forEach((name, process) -> {
+                    if (programs.regionsOf(name).contains(node.cluster().self().region())) {
+                        BuildCache.Key.of(Program.originOf(process)).ifPresent(wanted::add);
+                    }
+                });
+            }
+        });
+        if (agent.isEnabled()) {
+            wanted.stream().filter(key -> state.isStarted(key.application())).forEach(cache::fetch);
+        }
+        cache.retain(() -> Stream.concat(
+                        wanted.stream(),
+                        agent.specs().stream()
+                                .flatMap(spec -> Stream.ofNullable(spec.origin()))
+                                .flatMap(origin -> BuildCache.Key.of(origin).stream()))
+                .collect(Collectors.toSet()));
+        // A release that began since the first read may have logs already.
+        agent.logs()
+                .delete(log -> ServiceTarget.isOne(log)
+                        && !logs.contains(log)
+                        && state.deployments().equals(deployments));
+    }
+
+    private void count() {
+        Map<String, Deployment> deployments = state.deployments();
+        long since = node.environment().clock().unixMillis() - MISSED_REPORTED.toMillis();
+        int stopped = 0;
+        List<Runs> ofJobs = new ArrayList<>();
+        for (String application : deployments.keySet()) {
+            Programs programs = state.current(application).programs();
+            stopped += programs.hasNone() || state.isStarted(application) ? 0 : 1;
+            programs.jobs()
+                    .keySet()
+                    .forEach(job -> state.runs(application, job).get().ifPresent(ofJobs::add));
+        }
+        details = new Details(
+                deployments.size(),
+                (int) deployments.values().stream()
+                        .filter(each -> each.rollout() != null)
+                        .count(),
+                stopped,
+                (int) ofJobs.stream().filter(Runs::hasLastFailed).count(),
+                (int) ofJobs.stream()
+                        .flatMap(each -> each.runs().stream())
+                        .filter(run -> run.state() == Run.State.MISSED && run.changedMillis() > since)
+                        .count());
+    }
+
+    @Override
+    public Path folder(ProcessSpec.Origin origin) throws InterruptedException {
+        Optional<BuildCache.Key> build = BuildCache.Key.of(origin);
+        try {
+            return build.isEmpty()
+                    ? config.directory()
+                    : cache.fetch(build.get()).get();
+        } catch (ExecutionException e) {
+            Refusal.Code code = e.getCause() instanceof Refusal refusal ? refusal.code() : Refusal.Code.UNAVAILABLE;
+            throw new Refusal(code, "failed to fetch its build: " + Tasks.messageOf(e));
+        }
+    }
+
+    @Override
+    public Map<String, String> secrets(ProcessSpec.Origin origin) {
+        return parts.secrets().values(origin);
+    }
+
+    /** A failing application is a problem but not a state: one user's mistake must not block a rolling restart. */
+    @Override
+    public Optional<ComponentStatus> status() {
+        Details now = details;
+        ComponentStatus status = now.applications == 0
+                ? new ComponentStatus(ComponentStatus.State.IDLE, "no applications")
+                : new ComponentStatus(
+                        ComponentStatus.State.READY,
+                        Formats.count(now.applications, "application") + ", " + Formats.count(runner.running(), "run")
+                                + " here");
+        List<Problem> problems = new ArrayList<>();
+        if (now.stopped > 0) {
+            problems.add(Problem.warning(
+                    Formats.count(now.stopped, "restored application") + " not started",
+                    "`meridian app restart` starts one."));
+        }
+        if (now.failingJobs > 0) {
+            problems.add(Problem.warning(
+                    "The last run of " + Formats.count(now.failingJobs, "job") + " has not succeeded",
+                    "`meridian app runs` shows why."));
+        }
+        if (now.missedRuns > 0) {
+            problems.add(Problem.warning(
+                    "Runs of jobs were missed within the last day", "`meridian app runs` shows which."));
+        }
+        for (Problem problem : problems) {
+            status = status.with(problem.with("meridian app list", "Shows each application's state."));
+        }
+        return Optional.of(status.withDetails(now));
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) {
+        int left = member.equals(node.cluster().self().node()) ? runner.running() : 0;
+        return left == 0 ? List.of() : List.of(Formats.count(left, "run") + " of applications to finish");
+    }
+
+    @Override
+    public void close() {
+        unwatch.forEach(Runnable::run);
+        cache.close();
+    }
+}

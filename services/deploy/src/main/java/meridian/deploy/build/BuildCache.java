@@ -1,0 +1,92 @@
+package meridian.deploy.build;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.Disk;
+import meridian.component.NodeContext;
+import meridian.component.PendingRestore;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+
+/** The unpacked builds on this node. It starts empty, since their files are not synced, and so may be damaged after a power loss. */
+public final class BuildCache implements AutoCloseable {
+    private final NodeContext node;
+    private final Disk disk;
+    private final BuildStore store;
+    private final Path folder;
+    private final Map<Key, CompletableFuture<Path>> builds = new HashMap<>();
+
+    public record Key(String application, String hash) {
+        public static Optional<Key> of(ProcessSpec.Origin origin) {
+            return Optional.ofNullable(origin.build()).map(hash -> new Key(origin.application(), hash));
+        }
+    }
+
+    /** @param forOtherUser whether the instances run as another user than the node, who cannot enter its data folder */
+    public BuildCache(NodeContext node, BuildStore store, boolean forOtherUser) {
+        this.node = node;
+        this.disk = node.environment().disk();
+        this.store = store;
+        Path own = node.folder().resolve("builds").toAbsolutePath();
+        disk.delete(own);
+        this.folder =
+                forOtherUser ? Path.of(System.getProperty("java.io.tmpdir"), "meridian-builds-" + randomName()) : own;
+    }
+
+    private String randomName() {
+        return Long.toHexString(node.environment().randomness().nextLong());
+    }
+
+    /** Returns the folder of a build, which is fetched once for all callers. It does not block. */
+    public synchronized CompletableFuture<Path> fetch(Key key) {
+        builds.values().removeIf(CompletableFuture::isCompletedExceptionally);
+        return builds.computeIfAbsent(key, _ -> Tasks.supply(() -> unpack(key)));
+    }
+
+    private Path unpack(Key key) {
+        if (node.restore().isPending()) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, PendingRestore.MESSAGE);
+        }
+        node.diskAlarm().refusal().ifPresent(reason -> {
+            throw new Refusal(reason);
+        });
+        Path into = folder.resolve(key.application + "-" + randomName());
+        disk.createFolders(into);
+        List.of(folder, into).forEach(disk::share);
+        try {
+            node.state().catchUp();
+            store.unpack(key.application, key.hash, into);
+            return into;
+        } catch (RuntimeException e) {
+            disk.delete(into);
+            throw e;
+        }
+    }
+
+    /** Deletes all other builds. The supplier is called while no caller can get one. */
+    public void retain(Supplier<Set<Key>> used) {
+        List<CompletableFuture<Path>> unused = new ArrayList<>();
+        synchronized (this) {
+            Set<Key> kept = used.get();
+            List.copyOf(builds.keySet()).stream()
+                    .filter(key -> !kept.contains(key))
+                    .forEach(key -> unused.add(builds.remove(key)));
+        }
+        unused.forEach(each -> each.thenAccept(disk::delete));
+    }
+
+    @Override
+    public void close() {
+        if (!folder.startsWith(node.folder().toAbsolutePath())) {
+            disk.delete(folder);
+        }
+    }
+}

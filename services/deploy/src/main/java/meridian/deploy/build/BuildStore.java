@@ -1,0 +1,282 @@
+package meridian.deploy.build;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import meridian.base.Hashes;
+import meridian.cluster.JsonRow;
+import meridian.component.Buckets;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.ObjectSource;
+import meridian.component.api.Declaration;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.server.streaming.PieceInput;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The builds of applications. Each is a row of the system state, and its parts in the system bucket. Methods block. */
+public final class BuildStore {
+    private static final Logger LOG = LoggerFactory.getLogger(BuildStore.class);
+    private static final String PREFIX = "builds/";
+    private static final int PER_APPLICATION_MAX = 200;
+    private static final int PARTS_READ_AHEAD = 16;
+    private static final int PARTS_WRITTEN_MAX = 16;
+
+    private final NodeContext node;
+    private final long bytesMax;
+    private final Semaphore writeSlots = new Semaphore(PARTS_WRITTEN_MAX);
+
+    /** The parts that this node is storing, by their keys. */
+    private final Map<String, CompletableFuture<?>> writes = new ConcurrentHashMap<>();
+
+    /** @param usedMillis when it was last uploaded or applied */
+    record Build(long size, long usedMillis, boolean complete) {
+        int parts() {
+            return (int) Math.ceilDiv(size, BuildApi.PART_BYTES);
+        }
+
+        long sizeOf(int part) {
+            return Math.min(BuildApi.PART_BYTES, size - (long) part * BuildApi.PART_BYTES);
+        }
+    }
+
+    public BuildStore(NodeContext node, long bytesMax) {
+        this.node = node;
+        this.bytesMax = bytesMax;
+    }
+
+    private JsonRow<Build> row(String suffix) {
+        return new JsonRow<>(node.state(), PREFIX + suffix, Build.class);
+    }
+
+    private JsonRow<Build> row(String application, String hash) {
+        return row(application + "/" + hash);
+    }
+
+    private static String folder(String application, String hash) {
+        return Buckets.SYSTEM_BUILDS + application + "/" + hash + "/";
+    }
+
+    private Buckets buckets() {
+        return node.services()
+                .find(Buckets.class)
+                .orElseThrow(() ->
+                        new Refusal("Builds need object storage, which this node does not run: see files.startup."));
+    }
+
+    private long now() {
+        return node.environment().clock().unixMillis();
+    }
+
+    public BuildApi.Missing begin(BuildApi.Begin upload) {
+        Declaration.require(
+                upload.hash().matches("[0-9a-f]{64}") && upload.size() > 0, "The hash or the size is invalid.");
+        Refusal.unless(
+                upload.size() <= bytesMax,
+                "The build has " + Formats.bytes(upload.size()) + ", and deploy.build-max allows "
+                        + Formats.bytes(bytesMax) + ".");
+        JsonRow<Build> row = row(upload.name(), upload.hash());
+        Build build = node.state().transact(txn -> {
+            Optional<Build> old = row.get(txn);
+            Refusal.unless(
+                    old.isPresent() || row(upload.name(), "").below().size() < PER_APPLICATION_MAX,
+                    "An application has at most " + PER_APPLICATION_MAX
+                            + " builds: wait until unused ones have expired.");
+            Build next = old.filter(Build::complete)
+                    .map(each -> new Build(each.size, now(), true))
+                    .orElse(new Build(upload.size(), now(), false));
+            row.put(txn, next);
+            return next;
+        });
+        if (build.complete) {
+            return new BuildApi.Missing(true, List.of());
+        }
+        buckets().create(Buckets.SYSTEM);
+        return new BuildApi.Missing(false, missingParts(upload.name(), upload.hash(), build));
+    }
+
+    private List<Integer> missingParts(String application, String hash, Build build) {
+        String folder = folder(application, hash);
+        Set<String> stored = Set.copyOf(buckets().list(Buckets.SYSTEM, folder, "", Integer.MAX_VALUE));
+        return IntStream.range(0, build.parts())
+                .filter(part -> !stored.contains(folder + part))
+                .boxed()
+                .toList();
+    }
+
+    private Build require(String application, String hash) {
+        return row(application, hash).get().orElseThrow(() -> Refusal.notFound("build", hash));
+    }
+
+    /** Returns before the part is stored, which takes several round trips between regions. {@link #finish} finds one that was lost. */
+    public void put(BuildApi.Part part) {
+        Build build = require(part.name(), part.hash());
+        Declaration.require(
+                part.index() >= 0 && part.index() < build.parts() && part.data().length() == build.sizeOf(part.index()),
+                "The part does not match the size of the build. Have its files changed?");
+        node.diskAlarm().refusal().ifPresent(reason -> {
+            throw new Refusal(reason);
+        });
+        if (build.complete) {
+            return;
+        }
+        Buckets buckets = buckets();
+        String key = folder(part.name(), part.hash()) + part.index();
+        writeSlots.acquireUninterruptibly();
+        CompletableFuture<?> write = Tasks.run(() -> buckets.put(
+                Buckets.SYSTEM,
+                key,
+                new ByteArrayInputStream(part.data().array()),
+                part.data().length()));
+        writes.put(key, write);
+        write.whenComplete((_, failure) -> {
+            writes.remove(key, write);
+            writeSlots.release();
+            if (failure != null) {
+                LOG.warn("Failed to store {}: {}", key, Tasks.messageOf(failure));
+            }
+        });
+    }
+
+    public void finish(String application, String hash) {
+        Build build = require(application, hash);
+        if (build.complete) {
+            return;
+        }
+        writes.forEach((key, write) -> {
+            if (key.startsWith(folder(application, hash))) {
+                write.exceptionally(_ -> null).join();
+            }
+        });
+        int missing = missingParts(application, hash, build).size();
+        Refusal.unless(
+                missing == 0,
+                Formats.count(missing, "part")
+                        + " of the build could not be stored; node.log has the error. Upload it again to continue.");
+        try {
+            read(application, hash, build, Optional.empty());
+        } catch (IllegalArgumentException e) {
+            delete(application, hash, build);
+            throw new Refusal(Refusal.Code.INVALID, "The build was discarded: " + e.getMessage() + ".");
+        }
+        node.state()
+                .update(txn -> row(application, hash)
+                        .get(txn)
+                        .ifPresent(old -> row(application, hash).put(txn, new Build(old.size, now(), true))));
+    }
+
+    /** Refuses a build that is missing, and otherwise postpones its expiry. */
+    public void use(String application, String hash) {
+        node.state().update(txn -> {
+            Build build = row(application, hash)
+                    .get(txn)
+                    .filter(Build::complete)
+                    .orElseThrow(() -> new Refusal("build " + hash
+                            + " has expired, or was never uploaded: apply a file that names its files"));
+            row(application, hash).put(txn, new Build(build.size, now(), true));
+        });
+    }
+
+    /** Unpacks a build into an empty folder, and verifies its hash. After a failure the folder must be deleted. */
+    void unpack(String application, String hash, Path into) {
+        try {
+            read(application, hash, require(application, hash), Optional.of(into));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal("its build cannot be used: " + e.getMessage());
+        }
+    }
+
+    private void read(String application, String hash, Build build, Optional<Path> into) {
+        ObjectSource objects = node.services()
+                .find(ObjectSource.class)
+                .orElseThrow(() -> new Refusal("its node runs no object storage: see files.startup"));
+        objects.catchUp();
+        MessageDigest digest = Hashes.sha256();
+        IntFunction<byte[]> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)
+                .map(object -> object.content().read(0, (int) object.size()))
+                .orElseThrow(() -> new IllegalArgumentException("its part " + part + " is missing"));
+        try (InputStream in = new DigestInputStream(new PieceInput(readAhead(build.parts(), fetch)), digest)) {
+            BuildArchive.read(in, into);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+        Declaration.require(
+                HexFormat.of().formatHex(digest.digest()).equals(hash),
+                "its content does not match its hash, perhaps because files have changed during the upload");
+    }
+
+    /** Parts may be in other regions, so several are requested at a time. */
+    private static Iterator<byte[]> readAhead(int count, IntFunction<byte[]> fetch) {
+        Deque<CompletableFuture<byte[]>> ahead = new ArrayDeque<>();
+        return IntStream.range(0, count)
+                .mapToObj(part -> {
+                    while (ahead.size() < PARTS_READ_AHEAD && part + ahead.size() < count) {
+                        int next = part + ahead.size();
+                        ahead.add(Tasks.supply(() -> fetch.apply(next)));
+                    }
+                    return ahead.remove().join();
+                })
+                .iterator();
+    }
+
+    /** Deletes the builds that were last used before this time, unless the function names them for their application. */
+    public void expire(long beforeMillis, Function<String, Set<String>> kept) {
+        Map<String, Set<String>> byApplication = new HashMap<>();
+        row("").below().forEach((key, build) -> {
+            String[] names = key.split("/", 2);
+            if (build.usedMillis < beforeMillis
+                    && !byApplication.computeIfAbsent(names[0], kept).contains(names[1])) {
+                delete(names[0], names[1], build);
+            }
+        });
+    }
+
+    public void deleteAll(String application) {
+        row(application, "").below().forEach((hash, build) -> delete(application, hash, build));
+    }
+
+    /** It is marked as incomplete first, so that no release begins to use it. Its row goes last, so that an interrupted deletion is found again. */
+    private void delete(String application, String hash, Build seen) {
+        JsonRow<Build> row = row(application, hash);
+        Build marked = new Build(seen.size, seen.usedMillis, false);
+        boolean unchanged = node.state().transact(txn -> {
+            boolean same = row.get(txn).equals(Optional.of(seen));
+            if (same) {
+                row.put(txn, marked);
+            }
+            return same;
+        });
+        if (unchanged) {
+            if (buckets().exists(Buckets.SYSTEM)) {
+                buckets()
+                        .list(Buckets.SYSTEM, folder(application, hash), "", Integer.MAX_VALUE)
+                        .forEach(key -> buckets().delete(Buckets.SYSTEM, key));
+            }
+            node.state().update(txn -> row.get(txn).filter(marked::equals).ifPresent(_ -> row.delete(txn)));
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package meridian.deploy.rollout;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+import meridian.autoscale.ServiceTarget;
+import meridian.deploy.spec.Programs;
+import meridian.deploy.spec.Service;
+import meridian.deploy.state.Release;
+import meridian.deploy.state.Rollout;
+
+/** Says what each region runs at each stage of the rollout from one release to the next. */
+public record ReleaseChange(String application, Release old, Release next) {
+    /** Returns the services whose instances or sizes change. */
+    Map<String, Service> changed() {
+        return select((before, after) -> !before.process().equals(after.process())
+                || !before.policy().equals(after.policy())
+                || !before.regions().equals(after.regions()));
+    }
+
+    /** Returns the services that get new instances. */
+    Map<String, Service> replaced() {
+        return select((before, after) -> !before.process().equals(after.process()));
+    }
+
+    /** Returns the services whose release command is due. */
+    Map<String, Service> withCommand() {
+        Map<String, Service> due = select((before, after) ->
+                !before.process().equals(after.process()) || !before.before().equals(after.before()));
+        due.values().removeIf(service -> service.before().isEmpty());
+        return due;
+    }
+
+    private Map<String, Service> select(BiPredicate<Service, Service> differs) {
+        Map<String, Service> services = new LinkedHashMap<>(next.programs().services());
+        services.entrySet()
+                .removeIf(each -> previous(each.getKey())
+                        .filter(before -> !differs.test(before, each.getValue()))
+                        .isPresent());
+        return services;
+    }
+
+    Optional<Service> previous(String service) {
+        return Optional.ofNullable(old.programs().services().get(service));
+    }
+
+    /** Returns the regions of the changed services, in the order of the rollout. */
+    List<String> regions() {
+        return changed().values().stream()
+                .flatMap(service -> service.regions().stream())
+                .distinct()
+                .toList();
+    }
+
+    static Optional<String> canaryRegion(Service service, Rollout rollout) {
+        return service.regions().stream()
+                .filter(region -> !rollout.skipped().contains(region))
+                .findFirst();
+    }
+
+    /** Returns the targets of an application that has no rollout. */
+    public static List<ServiceTarget> targets(String application, Programs programs) {
+        return programs.services().entrySet().stream()
+                .map(each -> new ServiceTarget(
+                        ServiceTarget.nameOf(application, each.getKey()),
+                        each.getValue().policy(),
+                        each.getValue().regions().stream()
+                                .map(region -> new ServiceTarget.Region(
+                                        region, each.getValue().process(), null))
+                                .toList()))
+                .toList();
+    }
+
+    /** Services and regions that the next release lacks stay until it has succeeded. */
+    List<ServiceTarget> targets(Rollout rollout) {
+        Map<String, ServiceTarget> targets = new TreeMap<>();
+        targets(application, old.programs()).forEach(each -> targets.put(each.name(), each));
+        if (rollout.stage() != Rollout.Stage.COMMANDS && rollout.stage() != Rollout.Stage.ROLLBACK) {
+            changed()
+                    .forEach((name, service) ->
+                            target(name, service, rollout).ifPresent(each -> targets.put(each.name(), each)));
+        }
+        return List.copyOf(targets.values());
+    }
+
+    private Optional<ServiceTarget> target(String name, Service service, Rollout rollout) {
+        Optional<Service> before = previous(name);
+        List<ServiceTarget.Region> regions = new ArrayList<>();
+        for (String region : Stream.concat(
+                        service.regions().stream(), before.stream().flatMap(each -> each.regions().stream()))
+                .distinct()
+                .toList()) {
+            boolean isUpdated =
+                    service.regions().contains(region) && rollout.updated().contains(region);
+            // The canary stays until its region's turn.
+            boolean hasCanary = !isUpdated
+                    && replaced().containsKey(name)
+                    && canaryRegion(service, rollout).equals(Optional.of(region));
+            before.filter(each -> !isUpdated && each.regions().contains(region))
+                    .or(() -> Optional.of(service).filter(_ -> isUpdated || hasCanary))
+                    .ifPresent(each -> regions.add(
+                            new ServiceTarget.Region(region, each.process(), hasCanary ? service.process() : null)));
+        }
+        String policy = before.filter(_ -> rollout.stage() == Rollout.Stage.CANARY)
+                .orElse(service)
+                .policy();
+        return Optional.of(new ServiceTarget(ServiceTarget.nameOf(application, name), policy, regions))
+                .filter(_ -> !regions.isEmpty());
+    }
+}

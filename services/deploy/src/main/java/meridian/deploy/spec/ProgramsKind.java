@@ -1,0 +1,100 @@
+package meridian.deploy.spec;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import meridian.autoscale.TargetKind;
+import meridian.component.api.Declaration;
+import meridian.component.api.EmbeddedFile;
+import meridian.component.api.EmbeddedKind;
+import meridian.component.api.LocalFiles;
+import meridian.component.api.Releases;
+import meridian.component.api.ResourceKind;
+import meridian.component.api.ResourceKind.NoStatus;
+import meridian.deploy.DeployApi;
+import meridian.deploy.build.BuildUpload;
+import meridian.node.application.ApplicationFile;
+import meridian.paxos.Content;
+import meridian.server.Json;
+import meridian.server.config.Description;
+import meridian.server.config.YamlTree;
+
+/** The sections {@code services} and {@code jobs} of an application file. */
+public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
+    public static final ProgramsKind KIND = new ProgramsKind();
+
+    private ProgramsKind() {
+        super("services and jobs", "services and jobs", Releases.PERMISSION, NoStatus.class);
+    }
+
+    @Override
+    public Content content() {
+        return Content.RELEASE;
+    }
+
+    @Override
+    public String section() {
+        return "releases";
+    }
+
+    @Override
+    public ObjectNode schema() {
+        return Description.of(fields -> Programs.read(fields, List.of()), "The services and jobs of an application");
+    }
+
+    /** Each service and job gets its regions as a key, so that a change of the placement is a difference. */
+    @Override
+    public EmbeddedFile parse(Declaration declaration) {
+        List<String> regions = TargetKind.regionsOfProcesses(declaration.inherited(), declaration.sites());
+        Programs programs = Programs.parse(declaration.name(), declaration.settings(), regions);
+        ObjectNode sections = (ObjectNode) Json.tree(declaration.settings());
+        sections.removeIf(JsonNode::isEmpty);
+        sections.forEach(section -> section.forEachEntry(
+                (name, keys) -> ((ObjectNode) keys).set("regions", Json.tree(programs.regionsOf(name)))));
+        return new EmbeddedFile(YamlTree.contentOf(sections));
+    }
+
+    @Override
+    public String upload(String yaml, LocalFiles files) {
+        JsonNode content;
+        try {
+            content = Json.tree(new YamlTree(yaml, _ -> {}).content());
+            var _ = ApplicationFile.NAME.parser().apply(content.path("name").asText());
+        } catch (IllegalArgumentException _) {
+            // The node reports the problem, with its line.
+            return yaml;
+        }
+        BuildUpload upload = new BuildUpload(content.path("name").asText(), files);
+        Map<String, String> hashes = new HashMap<>();
+        String text = yaml;
+        for (String section : List.of(Programs.SERVICES, Programs.JOBS)) {
+            for (Map.Entry<String, JsonNode> each : content.path(section).properties()) {
+                JsonNode secrets = each.getValue().path("secrets");
+                (secrets.isArray() ? secrets.valueStream() : Stream.of(secrets))
+                        .map(JsonNode::asText)
+                        .filter(name -> !name.isEmpty())
+                        .forEach(name -> files.secrets()
+                                .apply(name)
+                                .ifPresent(value -> DeployApi.SET_SECRET.send(
+                                        files.cluster(), new DeployApi.NewSecret(upload.application(), name, value))));
+                JsonNode build = each.getValue().path("build");
+                if (build.isTextual() && !build.asText().startsWith(Program.HASH_PREFIX)) {
+                    String hash = hashes.computeIfAbsent(build.asText(), upload::send);
+                    text = YamlTree.withValue(
+                            text, List.of(section, each.getKey(), "build"), Program.HASH_PREFIX + hash);
+                }
+            }
+        }
+        return text;
+    }
+
+    @Override
+    public void configureDev(ObjectNode configuration, Path folder) {
+        TargetKind.KIND.configureDev(configuration, folder);
+        configuration.withObjectProperty("deploy").put("directory", folder.toString());
+    }
+}

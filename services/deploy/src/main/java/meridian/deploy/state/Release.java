@@ -1,0 +1,43 @@
+package meridian.deploy.state;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import meridian.deploy.spec.Programs;
+import meridian.server.config.Kind;
+
+/**
+ * A numbered version of an application. Only its outcome changes.
+ *
+ * @param author empty if access control was off
+ * @param cause such as "apply" or "rollback to 3"
+ * @param sections the file's services and jobs, as YAML
+ * @param message why it has failed, or what a user should know about its success
+ */
+public record Release(
+        int number,
+        long millis,
+        String author,
+        String cause,
+        List<String> differences,
+        String sections,
+        Programs programs,
+        State state,
+        String message) {
+    /** Precedes the first release. */
+    public static final Release NONE = new Release(0, 0, "", "", List.of(), "{}", Programs.NONE, State.SUCCEEDED, "");
+
+    public enum State {
+        DEPLOYING,
+        SUCCEEDED,
+        FAILED;
+
+        @JsonValue
+        public String label() {
+            return Kind.written(this);
+        }
+    }
+
+    public Release ended(State outcome, String text) {
+        return new Release(number, millis, author, cause, differences, sections, programs, outcome, text);
+    }
+}

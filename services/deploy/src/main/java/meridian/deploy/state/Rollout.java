@@ -1,0 +1,51 @@
+package meridian.deploy.state;
+
+import java.util.List;
+import meridian.server.config.YamlTree;
+
+/**
+ * How far the newest release has come.
+ *
+ * @param updated the regions that have been given the release, in this order
+ * @param skipped the regions that had no live node, and were not waited for
+ * @param failure why it is being rolled back
+ * @param activity what it is waiting for, for people
+ */
+public record Rollout(Stage stage, List<String> updated, List<String> skipped, String failure, String activity) {
+    public enum Stage {
+        /** The release commands run, one after the other. */
+        COMMANDS,
+        /** One new instance of each changed service runs beside the old ones. */
+        CANARY,
+        /** The instances are replaced, one region after the other. */
+        REGIONS,
+        /** The gateways get the new routes. */
+        ROUTES,
+        /** The previous release is restored in all regions at once. */
+        ROLLBACK
+    }
+
+    public static Rollout at(Stage first) {
+        return new Rollout(first, List.of(), List.of(), "", "");
+    }
+
+    public Rollout enter(Stage next) {
+        return new Rollout(next, updated, skipped, failure, activity);
+    }
+
+    public Rollout update(String region) {
+        return new Rollout(Stage.REGIONS, YamlTree.append(updated, region), skipped, failure, activity);
+    }
+
+    public Rollout skip(String region) {
+        return new Rollout(stage, updated, YamlTree.append(skipped, region), failure, activity);
+    }
+
+    public Rollout fail(String reason) {
+        return new Rollout(Stage.ROLLBACK, updated, skipped, reason, activity);
+    }
+
+    public Rollout doing(String next) {
+        return new Rollout(stage, updated, skipped, failure, next);
+    }
+}

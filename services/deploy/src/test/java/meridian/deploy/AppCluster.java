@@ -1,0 +1,157 @@
+package meridian.deploy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import meridian.autoscale.AutoscaleComponent;
+import meridian.autoscale.driver.InstanceStatus;
+import meridian.backup.BackupComponent;
+import meridian.base.Bytes;
+import meridian.base.Machine;
+import meridian.command.HttpJson;
+import meridian.edge.GatewayComponent;
+import meridian.files.FilesComponent;
+import meridian.registry.RegistryComponent;
+import meridian.server.Json;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.Http;
+import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
+
+/** A cluster that runs applications, and the files of one that is called "shop". */
+final class AppCluster implements AutoCloseable {
+    /** The keys of a service that runs {@code server.js}. */
+    static final String SERVER = "build: web, command: [node, server.js], health: /health, watch: 0s";
+
+    final TestCluster cluster;
+    final ClusterCommands commands;
+
+    /** @param settings more sections of the nodes' configuration */
+    AppCluster(String process, String settings, String... regions) {
+        this.cluster = TestCluster.inRegions(regions)
+                .with(ClusterCommands.REQUIRED)
+                .with(
+                        new FilesComponent(),
+                        new RegistryComponent(),
+                        new GatewayComponent(),
+                        new AutoscaleComponent(),
+                        new DeployComponent(),
+                        new BackupComponent())
+                .settings("""
+                        cluster: {dead-after: 3s}
+                        edge: {default-listener: "127.0.0.1:0"}
+                        autoscale: {process: {enabled: true, first-port: 11000, last-port: 11999, memory-max: 1GiB, %s}}
+                        %s
+                        """.formatted(process, settings))
+                .start();
+        this.commands = new ClusterCommands(cluster);
+    }
+
+    static String keyIn(Path folder) {
+        Machine.disk()
+                .replace(
+                        folder.resolve("secrets.key"),
+                        Bytes.utf8("ab".repeat(32)).array());
+        return "secrets-key: '" + folder.resolve("secrets.key") + "'";
+    }
+
+    Path write(String name, String text) {
+        Path file = cluster.home().resolve(name);
+        Machine.disk().replace(file, Bytes.utf8(text).array());
+        return file;
+    }
+
+    /** Writes the build {@code web}. */
+    void version(String version) {
+        try (InputStream script = AppCluster.class.getResourceAsStream("server.js")) {
+            write("web/server.js", Bytes.wrap(script.readAllBytes()).toUtf8());
+            write("web/version", version);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the path of a file whose sections begin in line 2. */
+    Path file(String... sections) {
+        return write("shop.app", "name: shop\n" + String.join("\n", sections));
+    }
+
+    static String web(String more) {
+        return "services: {web: {" + SERVER + ", route: /, " + more + "}}";
+    }
+
+    String deploy(String version, String... sections) {
+        version(version);
+        return commands.done("apply " + file(sections));
+    }
+
+    String failToDeploy(String version, String... sections) {
+        version(version);
+        return commands.fails("apply " + file(sections));
+    }
+
+    int gatewayPort() {
+        return Await.await(
+                "the gateway listens",
+                () -> HttpJson.get(
+                                "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/edge/status",
+                                Duration.ofSeconds(10))
+                        .orElse(Json.object())
+                        .at("/listeners/services")
+                        .asInt(),
+                port -> port > 0);
+    }
+
+    String get(String path) {
+        return Http.get(gatewayPort(), path).body();
+    }
+
+    private <T> T read(String command, Class<T> type) {
+        return Json.decode(Bytes.utf8(commands.done(command + " -o json")).array(), type);
+    }
+
+    /** Returns the instances of a service that are ready. */
+    List<InstanceStatus> instances(String service) {
+        return read("app show shop", DeployApi.Status.class).services().stream()
+                .filter(each -> each.name().equals(service))
+                .flatMap(each -> each.regions().stream())
+                .flatMap(each -> each.instances().stream())
+                .map(DeployApi.InstanceSummary::status)
+                .filter(each -> each.phase() == InstanceStatus.Phase.READY)
+                .toList();
+    }
+
+    /** Returns the newest first. */
+    List<DeployApi.RunSummary> runs() {
+        return List.of(read("app runs shop", DeployApi.RunSummary[].class));
+    }
+
+    /** Sends requests that the gateway does not retry while the work runs, and returns the status and the body of each. */
+    List<String> underLoad(Runnable work) {
+        int port = gatewayPort();
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<List<String>> responses = CompletableFuture.supplyAsync(
+                () -> Stream.generate(() -> Http.post(port, "/", "body"))
+                        .takeWhile(_ -> !done.get())
+                        .map(response -> response.statusCode() + " " + response.body())
+                        .toList(),
+                Thread::startVirtualThread);
+        try {
+            work.run();
+        } finally {
+            done.set(true);
+        }
+        return responses.join();
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}
