@@ -91,7 +91,7 @@ class WrongFileTest {
         assertProblems("""
                 name: Wrong # is not a name
                 home: mars # no node is in mars
-                survive: # is missing
+                survive: flood # is not one of
                 spaces: {new: {kind: other}} # is not one of
                 """);
     }

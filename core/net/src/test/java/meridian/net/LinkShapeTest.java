@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 class LinkShapeTest {
     private final Nodes nodes = new Nodes();
     private final NettyTransport a = nodes.start("a");
-    private final NettyTransport b = nodes.start("b");
+    private final NettyTransport b = nodes.start("b", Nodes.idleAfter(Duration.ofSeconds(2)));
     private final AtomicInteger handledAtA = new AtomicInteger();
     private final AtomicInteger handledAtB = new AtomicInteger();
 

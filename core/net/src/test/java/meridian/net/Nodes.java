@@ -66,7 +66,7 @@ final class Nodes implements AutoCloseable {
     }
 
     static LinkLimits idleAfter(Duration silence) {
-        return limits(1 << 20, 4 << 20, 1_000, silence);
+        return limits(64 << 20, 256 << 20, 16_384, silence);
     }
 
     private static LinkLimits limits(

@@ -1,11 +1,14 @@
 package meridian.deploy.command;
 
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import meridian.command.ClusterConnection;
+import meridian.command.Output;
 import meridian.command.Text;
 import meridian.deploy.DeployApi;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -35,15 +38,27 @@ final class LogsCommand extends AppCommands.OfApplication {
             description = "Keep printing new lines.")
     private boolean follows;
 
+    @Mixin
+    private final Output output = new Output(screen);
+
+    private void print(String line) {
+        output.next(() -> line, () -> screen.print(Text.printable(line)));
+    }
+
     @Override
     protected void run(ClusterConnection cluster) {
         LogFollower follower = new LogFollower(since -> DeployApi.LOGS.send(
                 cluster,
                 new DeployApi.Tail(name, of, process, since, since == 0 ? Math.max(1, lines) : Integer.MAX_VALUE)));
-        follower.next().stream().limit(Math.max(0, lines)).map(Text::printable).forEach(screen::print);
+        List<String> first = follower.next().stream().limit(Math.max(0, lines)).toList();
+        if (follows) {
+            first.forEach(this::print);
+        } else {
+            output.print(() -> first, () -> first.forEach(this::print));
+        }
         while (follows && !screen.out().checkError() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LogFollower.INTERVAL.toNanos());
-            follower.next().stream().map(Text::printable).forEach(screen::print);
+            follower.next().forEach(this::print);
         }
     }
 }
