@@ -202,10 +202,10 @@ function Applications() {
       </>
     );
   }
-  const troubled = all.filter(({ status }) => /^(degraded|stopped)$/.test(status.state)).length;
+  const unhealthy = all.filter(({ status }) => /^(degraded|stopped)$/.test(status.state)).length;
   return (
     <>
-      <Summary state={troubled ? "look" : "well"} title={`${all.length - troubled} of ${several(all.length, "application")} healthy`} />
+      <Summary state={unhealthy ? "look" : "well"} title={`${all.length - unhealthy} of ${several(all.length, "application")} healthy`} />
       <ErrorNotice requested={requested} />
       <Section title="Applications">
         <Table name="Applications" columns={APPLICATIONS} rows={all} id={(row) => row.name} />

@@ -13,7 +13,7 @@ import meridian.deploy.run.Scheduler;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
 
-/** What the operations and the background jobs of a node share. */
+/** Holds the objects that the operations and the background jobs of a node share. */
 record Parts(
         NodeContext node,
         DeployState state,

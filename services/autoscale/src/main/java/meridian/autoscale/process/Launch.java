@@ -52,7 +52,7 @@ final class Launch {
     private final Map<String, String> variables = new TreeMap<>();
     private final Redaction redaction;
 
-    /** What needs the cluster, or a registry of images. */
+    /** Holds the values that must be fetched from the cluster before the process can start. */
     private record Inputs(Path directory, Map<String, String> clientVariables, Map<String, String> secrets) {}
 
     /**

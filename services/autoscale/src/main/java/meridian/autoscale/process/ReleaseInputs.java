@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import meridian.autoscale.spec.ProcessSpec;
 
-/** What the processes of applications need from the component that deploys them. Methods may block. */
+/** Gives the processes of applications their builds and secrets. Methods may block. */
 public interface ReleaseInputs {
     /** Returns the folder of a build on this node, which is fetched if necessary. Without a build, it is the configured folder. */
     Path folder(ProcessSpec.Origin origin) throws InterruptedException;

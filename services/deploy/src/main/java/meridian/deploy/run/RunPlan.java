@@ -22,7 +22,7 @@ public record RunPlan(Optional<Job> job, int release, long millis, Duration leas
     private static final int MISSED_COUNTED_MAX = 1000;
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
-    /** What the leader knows about the nodes. */
+    /** Tells the plan which nodes are down, and which can start a run. */
     public interface Nodes {
         /** Returns the nodes that could start a run now, the best first. */
         List<String> candidates(Run run);

@@ -27,7 +27,7 @@ public record Job(
         long startingDeadlineMillis) {
     public static final Duration STARTING_DEADLINE = Duration.ofMinutes(5);
 
-    /** What happens when a run is due while another is active. */
+    /** Says what happens when a run is due while another is active. */
     public enum Overlap {
         /** The new run is skipped. */
         FORBID,

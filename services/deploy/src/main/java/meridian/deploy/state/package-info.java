@@ -1,4 +1,4 @@
-/** What is stored about releases and runs. */
+/** Stores releases, rollouts and runs in the system state. */
 @NullMarked
 package meridian.deploy.state;
 
