@@ -13,6 +13,7 @@ class OutboxKeyTest {
         byte[] key = Outbox.key("orders", ByteString.copyFromUtf8("17")).toByteArray();
 
         assertThat(meridian.store.Outbox.parse(meridian.base.Bytes.wrap(key)))
-                .contains(new meridian.store.Outbox("orders", Optional.of(meridian.base.Bytes.utf8("17"))));
+                .contains(new meridian.store.Outbox(
+                        "orders", Optional.of(meridian.base.Bytes.utf8("17")), Optional.empty()));
     }
 }

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.trace.Tracer;
 import meridian.spaces.Spaces;
 import meridian.store.Outbox;
 import meridian.store.feed.FeedStore.Change;
@@ -93,8 +94,16 @@ sealed interface Source {
             }
             byte[] value = change.value().array();
             return Optional.of(Outbox.parse(change.key())
-                    .map(sent -> new ProducerRecord<>(
-                            sent.topic(), sent.key().map(Bytes::array).orElse(null), value))
+                    .map(sent -> {
+                        ProducerRecord<byte[], byte[]> message = new ProducerRecord<>(
+                                sent.topic(), sent.key().map(Bytes::array).orElse(null), value);
+                        sent.traceparent()
+                                .ifPresent(parent -> message.headers()
+                                        .add(
+                                                Tracer.TRACEPARENT,
+                                                Bytes.utf8(parent).array()));
+                        return message;
+                    })
                     .orElseGet(() -> new ProducerRecord<>(UNSENT, change.key().array(), value)));
         }
     }
