@@ -53,12 +53,13 @@
     <module>workers/query</module>
     <module>workers/pipeline</module>
     <module>services/autoscale</module>
-    <module>services/deploy</module>
     <module>services/messaging</module>
     <module>services/postgres</module>
     <module>services/zookeeper</module>
     <module>services/flow</module>
     <module>services/query</module>
+    <module>services/telemetry</module>
+    <module>services/deploy</module>
     <module>examples/greeting</module>
     <module>app/main</module>
     <module>testing/chaos</module>
@@ -89,6 +90,7 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <caffeine.version>3.2.0</caffeine.version>
     <gson.version>2.14.0</gson.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -305,6 +307,11 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-deploy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-telemetry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

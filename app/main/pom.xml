@@ -89,6 +89,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-telemetry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-query</artifactId>
     </dependency>
     <dependency>

@@ -83,3 +83,9 @@ messaging:
     certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
     key: "/etc/meridian/certificates/${env:POD_NAME}.key"
     authorities: /etc/meridian/certificates/clients-authority.crt
+telemetry:
+  listen: "0.0.0.0:4317"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+    authorities: /etc/meridian/certificates/clients-authority.crt

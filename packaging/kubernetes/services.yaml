@@ -20,6 +20,8 @@ spec:
     - {name: postgres, port: 5432, targetPort: postgres}
     - {name: postgres-ro, port: 5433, targetPort: postgres-ro}
     - {name: zookeeper, port: 2181, targetPort: zookeeper}
+    - {name: otlp-grpc, port: 4317, targetPort: otlp-grpc}
+    - {name: otlp-http, port: 4318, targetPort: otlp-http}
 ---
 # For the nodes, which discover each other before they are ready, and for clients that want a particular one.
 apiVersion: v1

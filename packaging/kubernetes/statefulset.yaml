@@ -54,6 +54,8 @@ spec:
             - {name: postgres, containerPort: 5432}
             - {name: postgres-ro, containerPort: 5433}
             - {name: zookeeper, containerPort: 2181}
+            - {name: otlp-grpc, containerPort: 4317}
+            - {name: otlp-http, containerPort: 4318}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

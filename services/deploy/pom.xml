@@ -20,6 +20,10 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-node</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-telemetry</artifactId>
+    </dependency>
   </dependencies>
 
   <profiles>

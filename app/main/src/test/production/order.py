@@ -104,6 +104,18 @@ def pipeline():
     return [key.removeprefix("copy/") for key in keys]
 
 
+def telemetry():
+    headers = {"content-type": "application/json"} | dict(pair.split("=", 1) for pair in environ["OTEL_EXPORTER_OTLP_HEADERS"].split(","))
+    logs = {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"body": {"stringValue": ORDER}}]}]}]}
+    urlopen(Request(f"{environ['OTEL_EXPORTER_OTLP_ENDPOINT']}/v1/logs", json.dumps(logs).encode(), headers), context=TLS)
+    for _ in range(60):
+        orders = run(LAUNCHER, "app", "logs", "shop", "unknown_service", "--since", "1d", "--cacert", CA, *IDENTITY)[2::3]
+        if ORDER in orders:
+            break
+        time.sleep(2)
+    return orders
+
+
 def check_messaging():
     """Debian has no NATS client."""
     url = urlparse(environ["NATS_URL"].split(",")[0])
@@ -116,7 +128,9 @@ def check_messaging():
 
 
 socket.setdefaulttimeout(60)
-for component in [shards, paxos, kafka, cache, files, postgres, registry, zookeeper, query, pipeline]:
+# The version that an upgrade starts from may lack it.
+optional = [telemetry] if "OTEL_EXPORTER_OTLP_ENDPOINT" in environ else []
+for component in [shards, paxos, kafka, cache, files, postgres, registry, zookeeper, query, pipeline, *optional]:
     start = time.monotonic()
     found = sorted(component())
     print(f"{component.__name__} has {found} ({time.monotonic() - start:.0f} s)", flush=True)

@@ -1,6 +1,6 @@
 import { useRef } from "preact/hooks";
 import type { DeployInstanceSummary, DeployJobStatus, DeployReleaseSummary, DeployRunSummary, DeployStatus, NodeApplication } from "@console/api";
-import { get, pathOf, send } from "@console/node";
+import { get, may, pathOf, send } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Chart } from "@console/pieces/chart";
 import { request } from "@console/pieces/confirm";
@@ -151,6 +151,12 @@ function Application({ name }: { name: string }) {
             {url}{" "}
           </a>
         ))}
+        {may("telemetry") && (
+          <>
+            {urls.length > 0 && "· "}
+            <a href={link("telemetry", { app: name })}>Traces, logs and metrics</a>
+          </>
+        )}
       </Summary>
       <ErrorNotice requested={requested} />
       {status.services.length > 0 && (

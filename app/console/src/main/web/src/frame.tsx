@@ -164,6 +164,7 @@ export function Frame({ page, children }: { page: PageOf; children: ComponentChi
     main.current?.focus({ preventScroll: true });
   }, [page.name]);
   const tab = place.value.query.get("show") ?? "";
+  const shared = Object.fromEntries([...place.value.query].filter(([name]) => page.shared?.includes(name)));
   return (
     <>
       <button type="button" class="skip" onClick={() => main.current?.focus()}>
@@ -182,7 +183,7 @@ export function Frame({ page, children }: { page: PageOf; children: ComponentChi
           {page.tabs && (
             <nav class="tabs" aria-label={page.title}>
               {page.tabs.map(([show, title]) => (
-                <a key={show} href={link(page.name, { show })} aria-current={show === tab ? "page" : undefined}>
+                <a key={show} href={link(page.name, { show, ...shared })} aria-current={show === tab ? "page" : undefined}>
                   {title}
                 </a>
               ))}

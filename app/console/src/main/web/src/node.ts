@@ -17,8 +17,8 @@ export class RequestError extends Error {
 /** The current user: "unauthenticated" if a login is required, undefined while unknown. */
 export const session = signal<Session | "unauthenticated" | undefined>(undefined);
 
-async function answer<T>(path: string, request: RequestInit): Promise<T> {
-  const timeout = AbortSignal.timeout(TIMEOUT);
+async function answer<T>(path: string, request: RequestInit, timeoutMillis = TIMEOUT): Promise<T> {
+  const timeout = AbortSignal.timeout(timeoutMillis);
   const signals = request.signal ? [request.signal, timeout] : [timeout];
   let response: Response;
   try {
@@ -48,8 +48,8 @@ function unsaid(status: number): string {
   }
 }
 
-export function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
-  return answer(path + written(query), { signal: signal ?? null });
+export function get<T>(path: string, query: Query = {}, signal?: AbortSignal, timeoutMillis = TIMEOUT): Promise<T> {
+  return answer(path + written(query), { signal: signal ?? null }, timeoutMillis);
 }
 
 /** Reads all pages of a list of the administration API. */

@@ -20,6 +20,8 @@ export interface PageOf {
   isFirst?: () => Promise<boolean>;
   /** Its tabs: the URL's `show` parameter and the title. */
   tabs?: readonly (readonly [show: string, title: string])[];
+  /** The URL's parameters that are kept when the tab changes. */
+  shared?: readonly string[];
 }
 
 /** The pages that the user may see. */

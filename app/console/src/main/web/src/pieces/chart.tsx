@@ -4,7 +4,7 @@ import { ticks, timeTicks } from "../scale";
 export const SERIES_MAX = 6;
 
 const HEIGHT = 260;
-const MARGIN = { left: 56, right: 32, top: 12, bottom: 40 };
+const MARGIN = { left: 64, right: 32, top: 12, bottom: 40 };
 const LABEL_WIDTH = 90;
 const CHARACTER_WIDTH = 7;
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 5 });
@@ -14,6 +14,7 @@ export interface Point {
   y: number;
   /** Its x as text. */
   label: string;
+  href?: string | undefined;
 }
 
 export interface Plot {
@@ -22,6 +23,13 @@ export interface Plot {
   axis: "number" | "time" | string[];
   title: string;
   series: { name: string; points: Point[] }[];
+  /** The x axis includes this range, even where there are no points. */
+  covers?: [low: number, high: number];
+  /** A line is interrupted between points that are further apart than this. */
+  gap?: number;
+  /** Each is marked by a vertical line. */
+  moments?: { x: number; label: string }[];
+  format?: (y: number) => string;
 }
 
 const short = (value: number) => (Math.abs(value) < 10_000 ? String(value) : COMPACT.format(value));
@@ -47,8 +55,14 @@ function xAxis(axis: Plot["axis"], range: [number, number], width: number): { ra
   return { range: [-0.5, axis.length - 0.5], labels: labels.filter(([i]) => i % every === 0) };
 }
 
+function segments(points: Point[], gap: number): Point[][] {
+  const sorted = points.toSorted((a, b) => a.x - b.x);
+  const starts = sorted.flatMap((point, i) => (i === 0 || point.x - (sorted[i - 1] as Point).x > gap ? [i] : []));
+  return starts.map((start, i) => sorted.slice(start, starts[i + 1]));
+}
+
 /** Needs at least one point. */
-export function Chart({ type, axis, title, series }: Plot) {
+export function Chart({ type, axis, title, series, covers, gap = Infinity, moments = [], format }: Plot) {
   const figure = useRef<HTMLElement>(null);
   const [width, setWidth] = useState(600);
   useEffect(() => {
@@ -59,19 +73,19 @@ export function Chart({ type, axis, title, series }: Plot) {
 
   const all = series.flatMap((each) => each.points);
   const levels = ticks(...extent([...all.map((point) => point.y), ...(type === "scatter" ? [] : [0])]), 5);
-  const { range, labels } = xAxis(axis, extent(all.map((point) => point.x)), width - MARGIN.left - MARGIN.right);
+  const { range, labels } = xAxis(axis, extent([...all.map((point) => point.x), ...(covers ?? [])]), width - MARGIN.left - MARGIN.right);
   const x = scale(range, MARGIN.left, width - MARGIN.right);
   const y = scale(extent(levels), HEIGHT - MARGIN.bottom, MARGIN.top);
   const bar = Math.min(64, (0.8 * (x(1) - x(0))) / series.length);
 
   function mark(point: Point, name: string, index: number) {
-    const tooltip = <title>{`${point.label}, ${name}: ${point.y}`}</title>;
+    const tooltip = <title>{`${point.label}, ${name}: ${format?.(point.y) ?? point.y}`}</title>;
     return type === "bar" ? (
       <rect x={x(point.x) + (index - series.length / 2) * bar} y={y(Math.max(0, point.y))} width={bar} height={Math.abs(y(point.y) - y(0))}>
         {tooltip}
       </rect>
     ) : (
-      <circle cx={x(point.x)} cy={y(point.y)} r={all.length > 300 ? 1.5 : 3}>
+      <circle cx={x(point.x)} cy={y(point.y)} r={all.length > 300 ? 1.5 : covers ? 2 : 3}>
         {tooltip}
       </circle>
     );
@@ -86,12 +100,12 @@ export function Chart({ type, axis, title, series }: Plot) {
           </span>
         ))}
       </figcaption>
-      <svg height={HEIGHT} role="img" aria-label={`${type} chart by ${title}`} text-anchor="middle">
+      <svg height={HEIGHT} role={all.some((point) => point.href) ? "group" : "img"} aria-label={`${type} chart by ${title}`} text-anchor="middle">
         {levels.map((level) => (
           <g key={level}>
             <line x1={MARGIN.left} x2={width - MARGIN.right} y1={y(level)} y2={y(level)} />
             <text x={MARGIN.left - 8} y={y(level) + 4} text-anchor="end">
-              {short(level)}
+              {(format ?? short)(level)}
             </text>
           </g>
         ))}
@@ -103,10 +117,21 @@ export function Chart({ type, axis, title, series }: Plot) {
         <text x={x((range[0] + range[1]) / 2)} y={HEIGHT - 4}>
           {axis === "time" ? `${title} (UTC)` : title}
         </text>
+        {moments.map((moment) => (
+          <g key={moment.label} class="moment">
+            <title>{moment.label}</title>
+            <line x1={x(moment.x)} x2={x(moment.x)} y1={MARGIN.top} y2={HEIGHT - MARGIN.bottom} />
+            {!moments.some((later) => later.x > moment.x && x(later.x) - x(moment.x) < LABEL_WIDTH) && (
+              <text x={x(moment.x)} y={MARGIN.top - 2}>
+                {moment.label}
+              </text>
+            )}
+          </g>
+        ))}
         {series.map(({ name, points }, index) => (
           <g key={name} class={`s${index}`}>
-            {type === "line" && <polyline points={points.toSorted((a, b) => a.x - b.x).map((point) => `${x(point.x)},${y(point.y)}`).join(" ")} />}
-            {points.map((point) => mark(point, name, index))}
+            {type === "line" && segments(points, gap).map((part, i) => <polyline key={i} points={part.map((point) => `${x(point.x)},${y(point.y)}`).join(" ")} />)}
+            {points.map((point) => (point.href ? <a href={point.href}>{mark(point, name, index)}</a> : mark(point, name, index)))}
           </g>
         ))}
       </svg>

@@ -18,6 +18,7 @@ import meridian.postgres.PostgresComponent;
 import meridian.query.QueryComponent;
 import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
+import meridian.telemetry.TelemetryComponent;
 import meridian.time.TimeComponent;
 import meridian.zookeeper.ZooKeeperComponent;
 
@@ -38,6 +39,7 @@ public final class Components {
             new MessagingComponent(),
             new PostgresComponent(),
             new ZooKeeperComponent(),
+            new TelemetryComponent(),
             new GatewayComponent(),
             new AutoscaleComponent(),
             new DeployComponent(),

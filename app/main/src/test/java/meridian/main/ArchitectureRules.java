@@ -77,7 +77,21 @@ final class ArchitectureRules {
                             "cluster",
                             "component",
                             "node",
-                            "autoscale")),
+                            "autoscale",
+                            "telemetry")),
+            Map.entry(
+                    "telemetry",
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "node",
+                            "pipeline")),
             Map.entry("autoscale", List.of("base", "server", "access", "store", "command", "cluster", "component")),
             Map.entry(
                     "messaging",
@@ -103,7 +117,8 @@ final class ArchitectureRules {
                             "component",
                             "spaces",
                             "pipeline",
-                            "analysis")),
+                            "analysis",
+                            "telemetry")),
             Map.entry(
                     "flow",
                     List.of(
@@ -232,6 +247,7 @@ final class ArchitectureRules {
                             "autoscale",
                             "deploy",
                             "backup",
+                            "telemetry",
                             "etcd",
                             "console")),
             Map.entry(

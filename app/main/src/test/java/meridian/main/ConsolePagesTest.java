@@ -312,8 +312,8 @@ class ConsolePagesTest {
     }
 
     private void everyPageOpens() throws InterruptedException {
-        for (String page :
-                List.of("Regions", "Time", "Access", "Audit", "Configuration", "Coordination", "Cache", "Files")) {
+        for (String page : List.of(
+                "Regions", "Time", "Access", "Audit", "Configuration", "Coordination", "Cache", "Files", "Telemetry")) {
             open(page.toLowerCase(Locale.ROOT));
             browser.await("document.querySelector('h1').innerText === '" + page + "'"
                     + " && document.querySelector('main .answer, main tbody tr, main .empty')");

@@ -36,6 +36,8 @@ class DeclarationsTest {
             Set.of("OpenApi.java"),
             "deploy",
             Set.of("Commands.java"),
+            "telemetry",
+            Set.of("Buckets.java", "Telemetry.java"),
             "kafka",
             Set.of("Outbox.java", "Logs.java", "LogStart.java"));
 

@@ -66,6 +66,7 @@ import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
+import meridian.telemetry.spec.TelemetryConfig;
 import meridian.time.TimeComponent;
 import meridian.time.TimeConfig;
 import meridian.time.ptp.PtpSettings;
@@ -211,6 +212,11 @@ class NodeConfigTest {
                   lockout-max: 2m
                 audit: {writes: true, file-max: 1KiB, files-kept: 55, waiting-max: 56}
                 edge: {config: edge.yaml, default-listener: "0.0.0.0:80"}
+                telemetry:
+                  {startup: always, listen: "10.0.0.2:4317", tls: {certificate: g.pem, key: h.pem, authorities: i.pem}, connections-max: 1,
+                   request-max: 2, buffer-memory: 3, spool-size: 4, flush-interval: 5s, retention: 6s, quota: 7, size-max: 8, series-max: 9,
+                   gateway-spans-max: 10, worker-memory: 11, cache-size: 12, alert-interval: 13s,
+                   receivers: {pager: {url: "http://a", format: alertmanager}}, forward: {url: "http://b", headers-file: /headers}}
                 deploy: {secrets-key: s.key, directory: /srv, build-max: 2MiB, build-retention: 2h, run-lease: 9s}
                 kafka:
                   startup: always
@@ -522,6 +528,34 @@ class NodeConfigTest {
                                         1 << 20,
                                         2,
                                         Duration.ofSeconds(3)),
+                                new TelemetryConfig(
+                                        Startup.ALWAYS,
+                                        new PortConfig(Address.parse("10.0.0.2:4317"), tls("g.pem", "h.pem", "i.pem")),
+                                        1,
+                                        2,
+                                        3,
+                                        4,
+                                        Duration.ofSeconds(5),
+                                        Duration.ofSeconds(6),
+                                        7,
+                                        8,
+                                        9,
+                                        10,
+                                        11,
+                                        12,
+                                        Duration.ofSeconds(13),
+                                        Map.of(
+                                                "pager",
+                                                new TelemetryConfig.Receiver(
+                                                        new HttpEndpoint(
+                                                                URI.create("http://a"),
+                                                                Optional.empty(),
+                                                                Optional.empty()),
+                                                        TelemetryConfig.Format.ALERTMANAGER)),
+                                        Optional.of(new TelemetryConfig.Forward(
+                                                new HttpEndpoint(
+                                                        URI.create("http://b"), Optional.empty(), Optional.empty()),
+                                                Optional.of(Path.of("/headers"))))),
                                 new GatewayComponent.Config(
                                         Optional.of(FOLDER.resolve("edge.yaml")),
                                         Optional.empty(),

@@ -65,6 +65,7 @@ final class StoredTypes {
     private final Set<Type> visited = new HashSet<>();
 
     StoredTypes() throws IOException, ReflectiveOperationException {
+        scanSources(Path.of("../../workers/api/src/main/java"));
         for (String folder : List.of("core", "services", "app")) {
             for (File module :
                     new File("../../" + folder).listFiles(each -> new File(each, "src/main/java").exists())) {

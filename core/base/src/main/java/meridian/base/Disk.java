@@ -1,5 +1,6 @@
 package meridian.base;
 
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -83,6 +84,27 @@ public interface Disk {
         for (long at = 0; at < size(file); at += piece) {
             to.accept(read(file, at, piece));
         }
+    }
+
+    /** Returns the content of a file that does not change. It holds nothing open. */
+    default InputStream stream(Path file) {
+        return new InputStream() {
+            private long position;
+
+            @Override
+            public int read() {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                byte[] piece = Disk.this.read(file, position, length);
+                System.arraycopy(piece, 0, into, offset, piece.length);
+                position += piece.length;
+                return piece.length == 0 && length > 0 ? -1 : piece.length;
+            }
+        };
     }
 
     /** Atomically replaces a small file: a crash leaves either the old or the complete new content. */

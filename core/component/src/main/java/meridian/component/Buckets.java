@@ -16,8 +16,10 @@ public interface Buckets {
     String SYSTEM_MODELS = "models/";
     String SYSTEM_BUILDS = "builds/";
 
+    String SYSTEM_TELEMETRY = "telemetry/";
+
     /** The folders of {@link #SYSTEM} that are backed up with the bucket. The others belong to running processes. */
-    List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS);
+    List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS, SYSTEM_TELEMETRY);
 
     PortConfig port();
 

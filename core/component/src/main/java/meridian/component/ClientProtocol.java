@@ -63,8 +63,20 @@ public interface ClientProtocol {
      */
     default void reset(NodeContext node) throws InterruptedException {}
 
-    /** @param addresses at least one */
-    record Target(List<Address> addresses, Optional<Remote.ClientTls> tls, Optional<Login> login) {}
+    /**
+     * @param addresses at least one
+     * @param application for which the settings are
+     */
+    record Target(
+            List<Address> addresses,
+            Optional<Remote.ClientTls> tls,
+            Optional<Login> login,
+            Optional<String> application) {
+
+        public Target(List<Address> addresses, Optional<Remote.ClientTls> tls, Optional<Login> login) {
+            this(addresses, tls, login, Optional.empty());
+        }
+    }
 
     /** @param token an API token of the user */
     record Login(String user, String token) {}

@@ -1,5 +1,7 @@
 package meridian.component;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -70,5 +72,13 @@ public final class Formats {
                 .truncatedTo(ChronoUnit.MINUTES)
                 .toString()
                 .replace(":00Z", "Z");
+    }
+
+    /** Returns a finite number with three significant digits, or with all of its whole part. */
+    public static String number(double value) {
+        BigDecimal exact = BigDecimal.valueOf(value);
+        return exact.round(new MathContext(Math.max(3, exact.precision() - exact.scale())))
+                .stripTrailingZeros()
+                .toPlainString();
     }
 }

@@ -33,6 +33,12 @@ public final class Listeners {
         return bind(Sockets.on(loops), port, connectionsMax, Optional.empty());
     }
 
+    /** Binds a TCP port whose clients speak only HTTP/2. */
+    public Listener bindHttp2(PortConfig port, int connectionsMax) {
+        return track(Listener.bindHttp2OrRetry(Sockets.on(loops), component, port, connectionsMax, disk)
+                .withLogins(requiresLogin));
+    }
+
     /** Binds a port on other event loops, for UDP too if there is a handler for datagrams. */
     public Listener bind(Sockets sockets, PortConfig port, int connectionsMax, Optional<ChannelHandler> datagrams) {
         return track(Listener.bindOrRetry(sockets, component, port, connectionsMax, disk, datagrams)

@@ -62,6 +62,14 @@ public final class EndpointClient implements AutoCloseable {
         exchange(request(method, path, timeout).body(type, Json.encode(body)));
     }
 
+    /** Sends a body of any type, and ignores that of the response. */
+    public void post(String path, Map<String, String> headers, String type, byte[] body, Duration timeout)
+            throws IOException, InterruptedException {
+        HttpCall request = request("POST", path, timeout).header("Accept", type).body(type, body);
+        headers.forEach(request::header);
+        exchange(request);
+    }
+
     /** Reads one JSON value per line until the response ends, and fails if that takes longer than the timeout. */
     public void stream(String path, Duration timeout, Consumer<JsonNode> listener)
             throws IOException, InterruptedException {

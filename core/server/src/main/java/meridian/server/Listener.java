@@ -9,6 +9,8 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.unix.UnixChannelOption;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -111,6 +113,36 @@ public final class Listener implements AutoCloseable {
         return bindOrRetry(sockets, section, port, connectionsMax, disk, Optional.empty());
     }
 
+    /** Binds such a port for HTTP/2, which clients expect the TLS handshake to confirm. */
+    public static Listener bindHttp2OrRetry(
+            Sockets sockets, String section, PortConfig port, int connectionsMax, Disk disk) {
+        ApplicationProtocolConfig http2 = new ApplicationProtocolConfig(
+                ApplicationProtocolConfig.Protocol.ALPN,
+                ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                ApplicationProtocolNames.HTTP_2);
+        return ofSection(sockets, section, port, connectionsMax, disk, http2).bindOrRetry();
+    }
+
+    private static Listener ofSection(
+            Sockets sockets,
+            String section,
+            PortConfig port,
+            int connectionsMax,
+            Disk disk,
+            ApplicationProtocolConfig protocols) {
+        return new Listener(
+                sockets,
+                section + ".listen",
+                port.listen(),
+                port.tls()
+                        .map(files -> files.open(
+                                section + ".tls",
+                                disk,
+                                (identity, authorities) -> sslContext(identity, authorities, protocols))),
+                connectionsMax);
+    }
+
     /** @param datagrams for the same port with UDP; must be sharable */
     public static Listener bindOrRetry(
             Sockets sockets,
@@ -119,12 +151,7 @@ public final class Listener implements AutoCloseable {
             int connectionsMax,
             Disk disk,
             Optional<ChannelHandler> datagrams) {
-        Listener listener = new Listener(
-                sockets,
-                section + ".listen",
-                port.listen(),
-                port.tls().map(files -> files.open(section + ".tls", disk, Listener::sslContext)),
-                connectionsMax);
+        Listener listener = ofSection(sockets, section, port, connectionsMax, disk, ApplicationProtocolConfig.DISABLED);
         listener.datagrams = datagrams;
         return listener.bindOrRetry();
     }
@@ -208,8 +235,10 @@ public final class Listener implements AutoCloseable {
         return bindError;
     }
 
-    private static SslContext sslContext(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
-        SslContextBuilder builder = identity.serverBuilder();
+    private static SslContext sslContext(
+            CertifiedKey identity, List<X509Certificate> authorities, ApplicationProtocolConfig protocols)
+            throws SSLException {
+        SslContextBuilder builder = identity.serverBuilder().applicationProtocolConfig(protocols);
         if (!authorities.isEmpty()) {
             builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
         }

@@ -12,6 +12,7 @@ import meridian.autoscale.spec.Target;
 import meridian.autoscale.spec.Workload;
 import meridian.base.Bytes;
 import meridian.component.NodeContext;
+import meridian.component.Telemetry;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
 
@@ -60,6 +61,7 @@ final class Permissions {
             case QUEUE ->
                 Stream.of(on("topic", Action.READ, signal.subject()), on("group", Action.READ, signal.subject()));
             case LIST -> Stream.of(on("cache", Action.READ, signal.subject()));
+            case METRIC -> Stream.of(on(Telemetry.PERMISSION, Action.READ, signal.qualifier()));
             case PROMQL -> Stream.of(on(ENDPOINT, Action.READ, signal.qualifier()));
             case CPU, BUSY -> Stream.empty();
         };

@@ -22,6 +22,7 @@ import meridian.base.Ticker;
 import meridian.cluster.Job;
 import meridian.component.CacheClient;
 import meridian.component.Formats;
+import meridian.component.Telemetry;
 import meridian.component.Topics;
 import meridian.component.api.Request;
 import meridian.server.Refusal;
@@ -73,6 +74,17 @@ final class Signals implements AutoCloseable {
                 polled(signal, POLL_INTERVAL_MIN, () -> (double) resources
                         .use(CacheClient.class, "the cache")
                         .listLength(Request.callerOf(entry.definition().owner()), subject));
+            case METRIC ->
+                polled(
+                        signal,
+                        QUERY_INTERVAL_MIN,
+                        () -> resources
+                                .use(Telemetry.class, "telemetry")
+                                .currentValue(
+                                        signal.qualifier(),
+                                        subject,
+                                        signal.statistic(),
+                                        resources.self().region()));
             case PROMQL -> polled(signal, QUERY_INTERVAL_MIN, () -> query(signal));
         };
     }

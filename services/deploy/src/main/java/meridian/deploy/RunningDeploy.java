@@ -26,6 +26,7 @@ import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
+import meridian.component.Telemetry;
 import meridian.deploy.build.BuildCache;
 import meridian.deploy.run.Runner;
 import meridian.deploy.spec.Program;
@@ -198,6 +199,11 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     private void count() {
         Map<String, Deployment> deployments = state.deployments();
+        node.services()
+                .find(Telemetry.class)
+                .ifPresent(telemetry -> telemetry.setReleases(deployments.entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey, each -> each.getValue().current()))));
         long since = node.environment().clock().unixMillis() - MISSED_REPORTED.toMillis();
         int stopped = 0;
         List<Runs> ofJobs = new ArrayList<>();

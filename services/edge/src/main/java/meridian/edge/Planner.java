@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.base.Environment;
 import meridian.component.Subjects;
+import meridian.component.Telemetry;
 import meridian.edge.guard.Guard;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ConfigSnapshot;
@@ -60,6 +61,7 @@ final class Planner implements AutoCloseable {
 
     private final Environment ports;
     private final Optional<Tracer> tracer;
+    private final Optional<Telemetry> telemetry;
     private final meridian.edge.guard.Ports guardPorts;
     private final Map<Discovery.By, EndpointResolver> directories;
     private final DnsResolver names;
@@ -93,6 +95,8 @@ final class Planner implements AutoCloseable {
     Planner(GatewayContext context, Loops loops, GatewayConfig first) {
         this.ports = context.environment();
         this.tracer = context.tracer();
+        this.telemetry =
+                context.node().flatMap(node -> node.context().services().find(Telemetry.class));
         this.metrics = new GatewayMetrics(context.metrics().registry());
         this.cdn = new CdnPlanner(context);
         this.tiers = context.node().map(GatewayNode::tiers);
@@ -136,6 +140,7 @@ final class Planner implements AutoCloseable {
                 tls(),
                 observer(config.accessLog()),
                 tracer,
+                telemetry,
                 cdn.builtIns(config),
                 cdn.cache(),
                 tiers.filter(_ -> config.tiers()),

@@ -25,6 +25,7 @@ import meridian.postgres.server.PostgresException;
 import meridian.postgres.server.Primary;
 import meridian.postgres.server.Server;
 import meridian.postgres.server.ServerLog;
+import meridian.postgres.server.SlowStatements;
 import meridian.postgres.server.Standby;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -93,7 +94,10 @@ final class Instance implements AutoCloseable {
         this.site = node.cluster().self();
         this.database = database;
         this.data = data;
-        this.log = new ServerLog(data, node.environment().disk());
+        this.log = new ServerLog(
+                data,
+                node.environment().disk(),
+                SlowStatements.recordedFor(DatabaseKind.KIND.id(database.name()), node.services()));
         this.admission = new Admission(data);
         this.published = unavailable("starting");
         this.maintenance = new Maintenance(node, host.catalog(), database, data, () -> published.report);

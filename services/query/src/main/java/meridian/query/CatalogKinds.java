@@ -14,6 +14,7 @@ import meridian.pipeline.Source;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import meridian.telemetry.api.TelemetryTable;
 import org.jspecify.annotations.Nullable;
 
 /** Views, saved queries and dashboards as resources of the administration API. */
@@ -68,6 +69,13 @@ public final class CatalogKinds {
     private static final class Views extends Definitions<ViewSpec, ViewStatus> {
         Views() {
             super("view", "views", Catalog.VIEW, ViewStatus.class);
+        }
+
+        @Override
+        public Optional<String> nameProblem(String name) {
+            return TelemetryTable.queriedAs(name)
+                    .map(_ -> "this is the name of a table of telemetry")
+                    .or(() -> super.nameProblem(name));
         }
 
         @Override

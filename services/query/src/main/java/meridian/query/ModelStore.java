@@ -1,7 +1,6 @@
 package meridian.query;
 
 import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +16,11 @@ import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
+import meridian.component.ObjectCache;
 import meridian.component.ObjectSource;
 import meridian.pipeline.ModelName;
 import meridian.pipeline.Models;
 import meridian.server.Refusal;
-import meridian.server.streaming.BulkInput;
 
 /**
  * The models, in the system bucket: {@code models/NAME/VERSION/} has the model, its training data, and its description with
@@ -130,7 +129,7 @@ record ModelStore(NodeContext node) implements Models {
                         .put(
                                 Buckets.SYSTEM,
                                 key(name, file),
-                                open(disk, folder.resolve(file)),
+                                disk.stream(folder.resolve(file)),
                                 disk.size(folder.resolve(file))));
         QueryApi.Model model = new QueryApi.Model(
                 name.name(), name.version(), owner, node.environment().clock().unixMillis(), request.source(), card);
@@ -143,19 +142,5 @@ record ModelStore(NodeContext node) implements Models {
     void delete(ModelName model) {
         Stream.concat(Stream.of(DESCRIPTION), FILES.stream())
                 .forEach(file -> buckets().delete(Buckets.SYSTEM, key(model, file)));
-    }
-
-    private static InputStream open(Disk disk, Path file) {
-        return new BulkInput() {
-            private long position;
-
-            @Override
-            public int read(byte[] into, int offset, int length) {
-                byte[] part = disk.read(file, position, length);
-                System.arraycopy(part, 0, into, offset, part.length);
-                position += part.length;
-                return part.length == 0 && length > 0 ? -1 : part.length;
-            }
-        };
     }
 }

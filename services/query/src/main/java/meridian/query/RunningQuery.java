@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
+import meridian.component.ObjectCache;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.pipeline.Models;
@@ -23,7 +24,7 @@ final class RunningQuery implements RunningComponent {
         this.node = node;
         Path folder = node.folder().resolve("query").toAbsolutePath().normalize();
         node.environment().disk().delete(folder);
-        ObjectCache cache = new ObjectCache(node.environment().disk(), config.cacheSize());
+        ObjectCache cache = new ObjectCache(node.environment().disk(), "query.cache-size", config.cacheSize());
         ModelStore models = new ModelStore(node);
         node.services().offer(Models.class, models);
         Sources sources = new Sources(

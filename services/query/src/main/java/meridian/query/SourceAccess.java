@@ -23,7 +23,9 @@ import meridian.base.KeyRange;
 import meridian.base.Spelling;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
+import meridian.component.ObjectCache;
 import meridian.component.ObjectSource;
+import meridian.component.Telemetry;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
 import meridian.pipeline.Connection;
@@ -74,6 +76,7 @@ final class SourceAccess implements AutoCloseable {
         worker.handle(QueryWorkerApi.FETCH, reference -> current.get().fetch(reference));
         worker.handle(QueryWorkerApi.MODEL, reference -> current.get().model(reference));
         worker.handle(QueryWorkerApi.EXPORT, export -> current.get().export(export));
+        worker.handle(QueryWorkerApi.TELEMETRY, table -> current.get().telemetry(table));
     }
 
     /** Returns why the job may no longer use what it has used. */
@@ -209,6 +212,28 @@ final class SourceAccess implements AutoCloseable {
         return cached(url.root(), url.path()).orElseThrow(() -> missing(reference, "object at " + reference.name()));
     }
 
+    private String[] telemetry(QueryWorkerApi.Export table) {
+        Telemetry telemetry = node.services()
+                .find(Telemetry.class)
+                .orElseThrow(() -> new Refusal("This node has no telemetry: see telemetry.startup."));
+        Reference reference = table.source();
+        Map<String, Permission> readable = telemetry.readable(user(reference));
+        if (readable.isEmpty()) {
+            require(reference, read(Telemetry.PERMISSION, "APPLICATION"));
+        }
+        readable.values().forEach(permission -> require(reference, permission));
+        return readable.keySet().stream()
+                .flatMap(application ->
+                        telemetry
+                                .fetch(
+                                        application,
+                                        reference.name(),
+                                        table.sinceMillis(),
+                                        key -> cached(Buckets.SYSTEM, key))
+                                .stream())
+                .toArray(String[]::new);
+    }
+
     private String model(Reference reference) {
         return cached(Buckets.SYSTEM, ModelStore.key(pin(reference, reference.name()), QueryWorkerApi.MODEL_FILE))
                 .orElseThrow(() -> new Refusal("The model was deleted."));
@@ -226,7 +251,7 @@ final class SourceAccess implements AutoCloseable {
         requireRunning();
         return node.services().use(ObjectSource.class).find(bucket, key).map(object -> {
             pinned.add(sources.cache().pin(cacheFolder, bucket + "/" + key, object));
-            return pinned.getLast().fill(object, this::requireRunning).toString();
+            return pinned.getLast().fill(() -> object, this::requireRunning).toString();
         });
     }
 

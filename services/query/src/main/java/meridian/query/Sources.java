@@ -17,10 +17,13 @@ import meridian.base.Spelling;
 import meridian.cluster.JsonRow;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
+import meridian.component.ObjectCache;
+import meridian.component.Telemetry;
 import meridian.component.Topics;
 import meridian.pipeline.Connections;
 import meridian.server.Refusal;
 import meridian.spaces.OpenSpaces;
+import meridian.telemetry.api.TelemetryTable;
 
 /** All that queries can read on this node. */
 record Sources(
@@ -50,6 +53,13 @@ record Sources(
                 ? objects(user, SourceUrl.parse(prefix))
                 : Stream.of(
                                 views.readable(user).keySet().stream(),
+                                node
+                                        .services()
+                                        .find(Telemetry.class)
+                                        .filter(each -> !each.readable(user).isEmpty())
+                                        .stream()
+                                        .flatMap(_ ->
+                                                TelemetryTable.QUERIED.stream().map(TelemetryTable::label)),
                                 node.services().find(Buckets.class).stream()
                                         .flatMap(buckets -> buckets.names().stream())
                                         .filter(name -> !name.equals(Buckets.SYSTEM)

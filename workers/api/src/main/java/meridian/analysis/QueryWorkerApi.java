@@ -29,6 +29,9 @@ public final class QueryWorkerApi {
     /** A local file with one line of JSON for each message of a topic, or each key. */
     public static final Method<Export, String> EXPORT = new Method<>("export", Export.class, String.class);
 
+    /** Returns local files with a table of telemetry, of all applications that the user may see. */
+    public static final Method<Export, String[]> TELEMETRY = new Method<>("telemetry", Export.class, String[].class);
+
     // The files that a task leaves in its folder.
     public static final String RESULT = "result";
     public static final String MODEL_FILE = "model.zip";

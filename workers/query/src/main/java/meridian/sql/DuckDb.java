@@ -15,7 +15,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.analysis.ResultTable;
+import org.duckdb.DuckDBAppender;
 import org.duckdb.DuckDBColumnType;
+import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBFunctions;
 import org.duckdb.DuckDBLogicalType;
 import org.duckdb.DuckDBPreparedStatement;
@@ -23,7 +25,7 @@ import org.duckdb.QueryProgress;
 import org.jspecify.annotations.Nullable;
 
 /** An instance of DuckDB in memory. Methods throw {@link SqlError}. */
-final class DuckDb implements AutoCloseable {
+public final class DuckDb implements AutoCloseable {
 
     private static final int TABLE_CHARACTERS_MAX = 8 << 20;
     private static final int CELL_LENGTH_MAX = 4096;
@@ -31,11 +33,50 @@ final class DuckDb implements AutoCloseable {
     private final Connection connection;
     private volatile @Nullable DuckDBPreparedStatement running;
 
-    interface Reader<T> {
+    public interface Reader<T> {
         T read(ResultSet rows) throws SQLException;
     }
 
-    DuckDb() {
+    public interface RowConsumer {
+        void accept(ResultSet row) throws SQLException;
+    }
+
+    /** Adds rows of texts, longs and doubles to a table. They are visible once it is closed. */
+    public static final class Appender implements AutoCloseable {
+        private final DuckDBAppender rows;
+
+        private Appender(DuckDBAppender rows) {
+            this.rows = rows;
+        }
+
+        public void add(List<Object> row) {
+            try {
+                rows.beginRow();
+                for (Object value : row) {
+                    switch (value) {
+                        case Long number -> rows.append(number);
+                        case Double number -> rows.append(number);
+                        case Object text -> rows.append(text.toString());
+                    }
+                }
+                rows.endRow();
+            } catch (SQLException e) {
+                throw SqlError.of(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            // Closing alone would not report an error.
+            try (rows) {
+                rows.flush();
+            } catch (SQLException e) {
+                throw SqlError.of(e);
+            }
+        }
+    }
+
+    public DuckDb() {
         Properties settings = new Properties();
         Stream.of(
                         "autoinstall_known_extensions",
@@ -52,7 +93,7 @@ final class DuckDb implements AutoCloseable {
                 "SET errors_as_json = true; SET TimeZone = 'UTC'; SET enable_progress_bar_print = false; SET enable_progress_bar = true");
     }
 
-    static String literal(Object text) {
+    public static String literal(Object text) {
         return "'" + text.toString().replace("'", "''") + "'";
     }
 
@@ -60,7 +101,7 @@ final class DuckDb implements AutoCloseable {
         return '"' + name.replace("\"", "\"\"") + '"';
     }
 
-    static String list(Collection<?> texts) {
+    public static String list(Collection<?> texts) {
         return texts.stream().map(DuckDb::literal).collect(Collectors.joining(", ", "[", "]"));
     }
 
@@ -80,11 +121,11 @@ final class DuckDb implements AutoCloseable {
                                 list(List.of(scratch + "/", links + "/"))));
     }
 
-    void execute(String sql) {
+    public void execute(String sql) {
         var _ = query(sql, _ -> true);
     }
 
-    <T> T query(String sql, Reader<T> reader) {
+    public <T> T query(String sql, Reader<T> reader) {
         try (Statement statement = connection.createStatement()) {
             running = statement.unwrap(DuckDBPreparedStatement.class);
             statement.execute(sql);
@@ -96,17 +137,30 @@ final class DuckDb implements AutoCloseable {
         }
     }
 
-    <T> List<T> rows(String sql, Reader<T> reader) {
-        return query(sql, rows -> {
-            List<T> all = new ArrayList<>();
+    public <T> List<T> rows(String sql, Reader<T> reader) {
+        List<T> all = new ArrayList<>();
+        forEach(sql, row -> all.add(reader.read(row)));
+        return all;
+    }
+
+    public void forEach(String sql, RowConsumer consumer) {
+        var _ = query(sql, rows -> {
             while (rows.next()) {
-                all.add(reader.read(rows));
+                consumer.accept(rows);
             }
-            return all;
+            return true;
         });
     }
 
-    List<String> texts(String sql) {
+    public Appender appendTo(String table) {
+        try {
+            return new Appender(connection.unwrap(DuckDBConnection.class).createAppender(table));
+        } catch (SQLException e) {
+            throw SqlError.of(e);
+        }
+    }
+
+    public List<String> texts(String sql) {
         return rows(sql, row -> row.getString(1));
     }
 

@@ -17,6 +17,8 @@ import meridian.analysis.QueryWorkerApi.Reference;
 import meridian.analysis.Task;
 import meridian.pipeline.Source;
 import meridian.server.Refusal;
+import meridian.sql.telemetry.Schema;
+import meridian.telemetry.api.TelemetryTable;
 import org.duckdb.DuckDBColumnType;
 
 /**
@@ -99,7 +101,10 @@ final class Session implements AutoCloseable {
         if (earlier != null && !earlier.name().equals(name)) {
             throw new Refusal("A query cannot use sources whose names differ only in case.");
         }
-        if (earlier != null && (earlier.filter().conditions().isEmpty() || !scheme.matches("s3|topic"))) {
+        if (earlier != null
+                && (earlier.filter().conditions().isEmpty()
+                        || !(scheme.matches("s3|topic")
+                                || TelemetryTable.queriedAs(name).isPresent()))) {
             return;
         }
         // A second use may need the rows that the first has skipped.
@@ -116,11 +121,23 @@ final class Session implements AutoCloseable {
                     case "keys" -> RecordTable.of(this, new QueryWorkerApi.Export(source, 0), RecordTable.KEY);
                     case "jdbc" -> JdbcTable.of(context.call(QueryWorkerApi.CONNECTION, source), name, newFile());
                     case "model" -> parquet(context.call(QueryWorkerApi.FETCH, source), name);
-                    case "" -> view(source);
+                    case "" ->
+                        TelemetryTable.queriedAs(name)
+                                .map(each -> telemetry(each, source, filter))
+                                .orElseGet(() -> view(source));
                     default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
                 };
         database.execute("CREATE OR REPLACE VIEW " + DuckDb.identifier(name) + " AS FROM " + table);
         defined.put(name, new UserQuery.TableUse(name, use.at(), filter));
+    }
+
+    private String telemetry(TelemetryTable table, Reference source, Filter filter) {
+        String[] files = context.call(
+                QueryWorkerApi.TELEMETRY, new QueryWorkerApi.Export(source, filter.lowerBound(database, "timestamp")));
+        return Schema.forUsers(
+                database,
+                table,
+                Stream.of(files).map(file -> link(file, "data", source.name())).toList());
     }
 
     private String view(Reference reference) {

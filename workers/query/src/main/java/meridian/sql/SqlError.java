@@ -9,9 +9,10 @@ import meridian.server.Json;
 import meridian.server.Refusal;
 
 /** An error in a query, which may have a position. */
-final class SqlError extends RuntimeException {
+public final class SqlError extends RuntimeException {
     private static final int MESSAGE_LENGTH_MAX = 1500;
     private static final int CONTEXT = 60;
+    private static final String OUT_OF_MEMORY = "The query exceeded query.memory.";
 
     /** The driver reports the error of a Java function with its class and stack trace. */
     private static final String FROM_JAVA = "(?s)^[\\w.]+: (.*?)\n\tat .*";
@@ -35,7 +36,7 @@ final class SqlError extends RuntimeException {
             JsonNode json = Json.read(text.substring(Math.max(0, text.indexOf("{\"exception_type\""))));
             String type = json.path("exception_type").asText();
             return type.equals("Out of Memory")
-                    ? new SqlError("The query exceeded query.memory.", -1)
+                    ? new SqlError(OUT_OF_MEMORY, -1)
                     : new SqlError(
                             type + " error: "
                                     + json.path("exception_message")
@@ -46,6 +47,10 @@ final class SqlError extends RuntimeException {
         } catch (JsonProcessingException _) {
             return new SqlError(text, -1);
         }
+    }
+
+    public boolean isOutOfMemory() {
+        return OUT_OF_MEMORY.equals(getMessage());
     }
 
     /** With the line of the query, and a caret below it. */

@@ -78,7 +78,8 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
                 ClientProtocol.Target target = new ClientProtocol.Target(
                         addresses.stream().map(Address::connectable).distinct().toList(),
                         tls.filter(_ -> own.getFirst().tls()),
-                        login);
+                        login,
+                        Optional.ofNullable(application));
                 component
                         .protocol()
                         .ifPresent(protocol -> variables.putAll(

@@ -12,6 +12,16 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
     /** The kind in {@code role grant --on} that names applications. */
     String PERMISSION = "application";
 
+    /** The name of an application's user and role is this and its own. */
+    String ACCOUNT_PREFIX = "app-";
+
+    /** Returns the application whose user has this name. */
+    static Optional<String> applicationOf(String user) {
+        return Optional.of(user)
+                .filter(name -> name.startsWith(ACCOUNT_PREFIX))
+                .map(name -> name.substring(ACCOUNT_PREFIX.length()));
+    }
+
     /**
      * Makes a release, unless nothing has changed, and waits until it is healthy.
      *

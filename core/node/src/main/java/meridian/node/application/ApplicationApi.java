@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.command.ApiCall;
+import org.jspecify.annotations.Nullable;
 
 /** The endpoints for application files. They are for root, and for users with a permission on an application. */
 public final class ApplicationApi {
@@ -46,10 +47,26 @@ public final class ApplicationApi {
 
     private ApplicationApi() {}
 
-    /** @param resources their ids, such as {@code topics/orders} */
-    public record Application(String name, String home, String survive, Set<String> resources) {
+    /**
+     * @param resources their ids, such as {@code topics/orders}
+     * @param createdMillis tells it from a deleted application of the same name; null until it is stored
+     */
+    public record Application(
+            String name,
+            String home,
+            String survive,
+            Set<String> resources,
+            @Nullable Long createdMillis) {
+        Application(String name, String home, String survive, Set<String> resources) {
+            this(name, home, survive, resources, null);
+        }
+
+        Application createdAt(@Nullable Long millis) {
+            return new Application(name, home, survive, resources, millis);
+        }
+
         Application with(Set<String> others) {
-            return new Application(name, home, survive, others);
+            return new Application(name, home, survive, others, createdMillis);
         }
     }
 

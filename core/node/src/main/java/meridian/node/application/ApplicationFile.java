@@ -12,6 +12,7 @@ import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.Component;
 import meridian.component.api.Declaration;
+import meridian.component.api.Releases;
 import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Json;
@@ -110,7 +111,7 @@ public final class ApplicationFile {
 
     /** Returns the name of an application's user and role. */
     public static String accountOf(String application) {
-        return "app-" + application;
+        return Releases.ACCOUNT_PREFIX + application;
     }
 
     static Survival bestSurvival(String home, List<Site> sites) {

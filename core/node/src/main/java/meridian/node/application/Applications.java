@@ -48,6 +48,7 @@ public final class Applications implements AutoCloseable {
     public static final String NAME = "applications";
 
     private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(2);
+    private static final String INVENTORY = "all";
     private static final int RUNS_KEPT = 10;
     private static final String CONTINUE = " Run the command again to continue.";
 
@@ -85,14 +86,23 @@ public final class Applications implements AutoCloseable {
     }
 
     private static JsonRow<Application[]> inventoryRow(SystemState state) {
-        return new JsonRow<>(state, "all", Application[].class);
+        return new JsonRow<>(state, INVENTORY, Application[].class);
     }
 
     /** Returns whether this node's replica has the application. Any component may call it. */
     public static boolean exists(NodeContext node, String name) {
+        return new Inventory(all(node)).find(name).isPresent();
+    }
+
+    /** Returns the applications in this node's replica. */
+    public static List<Application> all(NodeContext node) {
         return Inventory.of(inventoryRow(new SystemState(node.group(), NAME)).get())
-                .find(name)
-                .isPresent();
+                .applications();
+    }
+
+    /** Calls the listener soon, and after each change of {@link #all}. Returns the cancel action. */
+    public static Runnable watch(NodeContext node, Runnable listener) {
+        return new SystemState(node.group(), NAME).watch(INVENTORY, listener);
     }
 
     /** Call it after the components have started, since a plan needs their resources. */
@@ -340,7 +350,8 @@ public final class Applications implements AutoCloseable {
     }
 
     private void change(Application application, BiConsumer<Set<String>, Set<String>> change) {
-        node.state().update(txn -> row.put(txn, Inventory.of(row.get(txn)).changed(application, change)));
+        Application ifNew = application.createdAt(node.environment().clock().unixMillis());
+        node.state().update(txn -> row.put(txn, Inventory.of(row.get(txn)).changed(ifNew, change)));
     }
 
     private JsonRow<Run[]> runsOf(String name) {

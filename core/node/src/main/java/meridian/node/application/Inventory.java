@@ -53,7 +53,9 @@ record Inventory(List<Application> applications) {
                 id -> Refusal.unless(otherOwner(name, id).isEmpty(), id + " belongs to another application."));
         return Stream.concat(
                         applications.stream().filter(each -> !each.name().equals(name)),
-                        Stream.of(application.with(resources)))
+                        Stream.of(application
+                                .with(resources)
+                                .createdAt(find(name).orElse(application).createdMillis())))
                 .toArray(Application[]::new);
     }
 }

@@ -29,8 +29,8 @@ public interface Tracer extends AutoCloseable {
 
         Span with(String attribute, long value);
 
-        /** Adds the intervals that have ended since its start as child spans. */
-        void addSteps(String name, Durations steps);
+        /** Adds the intervals that have ended since its start as child spans, if its tracer records the node's own work. */
+        default void addSteps(String name, Durations steps) {}
 
         void end(boolean failed);
     }

@@ -52,11 +52,11 @@ public record Policy(
     }
 
     /** Reads the policy of an application's service, which has defaults for its maximum, and for the service that signals name. */
-    public static Policy readOfService(Fields fields, String service) {
+    public static Policy readOfService(Fields fields, Signal.Owner service) {
         return read(fields, false, Optional.of(service));
     }
 
-    private static Policy read(Fields fields, boolean restarts, Optional<String> service) {
+    private static Policy read(Fields fields, boolean restarts, Optional<Signal.Owner> service) {
         int min = fields.value("min", SIZE, "1", "The minimum size in each region; 0 allows scaling to zero.");
         return new Policy(
                 min,

@@ -10,12 +10,13 @@ import meridian.server.config.Kinds;
 /**
  * A measured quantity, and its target value.
  *
- * @param subject the service, topic, queue, key or query
- * @param qualifier the consumer group, or the endpoint of a query
+ * @param subject the service, topic, queue, key, metric or query
+ * @param qualifier the consumer group, the endpoint of a query, or the application of a metric
+ * @param statistic of a metric
  * @param target per instance; for latency in milliseconds
  * @param activation a value up to this one does not keep the last instance running
  */
-public record Signal(Type type, String subject, String qualifier, double target, double activation) {
+public record Signal(Type type, String subject, String qualifier, String statistic, double target, double activation) {
     private static final Kind<Integer> PERCENTAGE = Kinds.number("a percentage from 1", 1, 100_000);
 
     public enum Type {
@@ -25,6 +26,7 @@ public record Signal(Type type, String subject, String qualifier, double target,
         LAG("Messages of a topic that a consumer group has not committed."),
         QUEUE("Unacknowledged messages of a Kafka queue."),
         LIST("The length of a list in the cache."),
+        METRIC("A metric that an application sends over OTLP in this region."),
         PROMQL("A PromQL query with one result."),
         CPU("CPU usage of the process driver's instances, in percent of a core."),
         BUSY("A pipeline's busy time in percent, plus what it needs to catch up with its lag.");
@@ -45,8 +47,18 @@ public record Signal(Type type, String subject, String qualifier, double target,
         }
     }
 
-    /** @param ownService the default for signals of the gateway */
-    static List<Signal> readAll(Fields fields, Optional<String> ownService) {
+    private enum Total {
+        SUM,
+        AVG,
+        MAX,
+        RATE
+    }
+
+    /** Names the service whose policy has the signal, as the gateway knows it, and its application. */
+    public record Owner(String application, String service) {}
+
+    /** @param ownService the default for signals of the gateway, and for metrics */
+    static List<Signal> readAll(Fields fields, Optional<Owner> ownService) {
         return Stream.of(Type.values())
                 .flatMap(type ->
                         fields
@@ -55,7 +67,7 @@ public record Signal(Type type, String subject, String qualifier, double target,
                 .toList();
     }
 
-    private static Signal read(Type type, Fields fields, Optional<String> ownService) {
+    private static Signal read(Type type, Fields fields, Optional<Owner> ownService) {
         String subject =
                 switch (type) {
                     case CONCURRENCY, RATE, LATENCY ->
@@ -64,21 +76,35 @@ public record Signal(Type type, String subject, String qualifier, double target,
                                                 "service",
                                                 Kinds.NAME,
                                                 "Its name in the gateway (default: this service's).")
-                                        .orElse(own))
+                                        .orElse(own.service))
                                 .orElseGet(() ->
                                         fields.required("service", Kinds.NAME, "Its name in the gateway's file."));
                     case LAG -> fields.required("topic", Kinds.NAME, "The topic.");
                     case QUEUE -> fields.required("name", Kinds.NAME, "The queue.");
                     case LIST -> fields.required("key", Kinds.TEXT, "The list's key.");
+                    case METRIC -> fields.required("name", Kinds.TEXT, "The metric.");
                     case PROMQL ->
                         fields.required("query", Kinds.TEXT, "Its result is the total load. $(REGION) is substituted.");
                     case CPU, BUSY -> "";
                 };
-        String qualifier = type == Type.LAG
-                ? fields.required("group", Kinds.TEXT, "The consumer group.")
-                : type == Type.PROMQL
-                        ? fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.")
-                        : "";
+        String qualifier =
+                switch (type) {
+                    case LAG -> fields.required("group", Kinds.TEXT, "The consumer group.");
+                    case PROMQL -> fields.required("endpoint", Kinds.NAME, "Prometheus, in autoscale.endpoints.");
+                    case METRIC ->
+                        ownService
+                                .map(Owner::application)
+                                .orElseGet(() ->
+                                        fields.required("application", Kinds.NAME, "The application that sends it."));
+                    case CONCURRENCY, RATE, LATENCY, QUEUE, LIST, CPU, BUSY -> "";
+                };
+        String statistic = type == Type.METRIC
+                ? Kind.written(fields.value(
+                        "statistic",
+                        Kind.oneOf(Total.class),
+                        "sum",
+                        "How its series make the total load: sum, avg or max for a gauge, and rate for a counter."))
+                : "";
         double target = type == Type.LATENCY
                 ? (double) fields.required("target", Kinds.PERIOD, "The mean latency.")
                         .toMillis()
@@ -90,7 +116,7 @@ public record Signal(Type type, String subject, String qualifier, double target,
                 ? 0
                 : fields.optional("activation", Kinds.FACTOR, "A value up to this one counts as idle.")
                         .orElse(0.0);
-        return new Signal(type, subject, qualifier, target, activation);
+        return new Signal(type, subject, qualifier, statistic, target, activation);
     }
 
     /** Without a query, which may be long. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
@@ -20,6 +21,7 @@ import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
+import meridian.component.api.Releases;
 import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 
@@ -55,12 +57,21 @@ final class ClientVariables {
                             List.of(reachable(Address.parse(port.listen()))),
                             trust.filter(_ -> port.tls())
                                     .map(files -> new Remote.ClientTls(files.authorities(), null, null)),
-                            login))
+                            login,
+                            Releases.applicationOf(user)))
                     .forEach(target ->
                             variables.putAll(component.protocol().orElseThrow().environment(target)));
         }
         login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
         return variables;
+    }
+
+    /** Returns the token, and the keys that are derived from it. Without a token those are placeholders. */
+    static Stream<String> credentialsIn(Map<String, String> variables) {
+        return variables.entrySet().stream()
+                .filter(each -> variables.containsKey(PasswordSource.TOKEN)
+                        && each.getKey().matches(".*(TOKEN|SECRET|PASSWORD).*"))
+                .map(Map.Entry::getValue);
     }
 
     /** False once their token is revoked, or access control is switched on or off. */

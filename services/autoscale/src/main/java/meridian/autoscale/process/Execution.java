@@ -82,7 +82,7 @@ public final class Execution implements Supervisor.Program {
     @Override
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         try {
-            launch = Optional.of(new Launch(agent, id, spec, 0, sandbox, this::log));
+            launch = Optional.of(new Launch(agent, log, id, spec, 0, sandbox, this::log));
         } finally {
             sandbox.onEnd(() -> cleanedUp.complete(true));
         }
@@ -140,7 +140,7 @@ public final class Execution implements Supervisor.Program {
 
     @Override
     public boolean log(String line) {
-        agent.logs().write(log, id, line);
+        agent.logs().write(log, id, spec, line);
         return false;
     }
 

@@ -16,11 +16,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.LineLog;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
+import meridian.component.Telemetry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,8 +73,24 @@ public final class InstanceLogs implements AutoCloseable {
         return disk.exists(folder);
     }
 
+    /** Keeps a line of output, and passes that of an application on to its telemetry. */
+    void write(String target, String instance, ProcessSpec spec, String line) {
+        append(target, instance, line);
+        node.services()
+                .find(Telemetry.class)
+                .ifPresent(telemetry -> sourceOf(target, instance, spec)
+                        .ifPresent(source -> telemetry.output(source, line.stripTrailing())));
+    }
+
+    /** Returns nothing for a process that is not of an application. */
+    static Optional<Telemetry.Source> sourceOf(String target, String instance, ProcessSpec spec) {
+        return Optional.ofNullable(spec.origin())
+                .map(origin -> new Telemetry.Source(
+                        origin.application(), target.substring(target.indexOf('.') + 1), instance, origin.release()));
+    }
+
     /** Drops the line if the disk is full: the instance must not block. */
-    synchronized void write(String target, String instance, String line) {
+    private synchronized void append(String target, String instance, String line) {
         if (closed || node.diskAlarm().wasAtReserve()) {
             return;
         }

@@ -20,7 +20,7 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
-import meridian.command.PasswordSource;
+import meridian.component.Telemetry;
 import meridian.server.ChildCommand;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -60,7 +60,7 @@ final class Launch {
      *
      * @param port 0 for none
      */
-    Launch(Agent agent, String id, ProcessSpec spec, int port, Sandbox sandbox, Consumer<String> log)
+    Launch(Agent agent, String target, String id, ProcessSpec spec, int port, Sandbox sandbox, Consumer<String> log)
             throws InterruptedException {
         this.agent = agent;
         this.spec = spec;
@@ -69,10 +69,10 @@ final class Launch {
         this.temporary = spec.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
         this.inputs = awaitInputs(log);
         // Who may read the logs of an application need not have its permissions.
-        Stream<String> token =
-                Stream.ofNullable(spec.origin() == null ? null : inputs.clientVariables.get(PasswordSource.TOKEN));
-        this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), token));
-        assignVariables(id, port);
+        Stream<String> credentials =
+                spec.origin() == null ? Stream.empty() : ClientVariables.credentialsIn(inputs.clientVariables);
+        this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
+        assignVariables(target, id, port);
         if (spec.image().isPresent()) {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
         } else {
@@ -134,7 +134,7 @@ final class Launch {
                 directory, account == null ? Map.of() : agent.clientVariables.of(account, temporary), secrets);
     }
 
-    private void assignVariables(String id, int port) {
+    private void assignVariables(String target, String id, int port) {
         Site site = agent.node.cluster().self();
         Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
         if (port > 0) {
@@ -155,6 +155,11 @@ final class Launch {
         assigned.put("REGION", site.region());
         Optional.ofNullable(spec.origin())
                 .ifPresent(origin -> assigned.put("RELEASE", Integer.toString(origin.release())));
+        agent.node
+                .services()
+                .find(Telemetry.class)
+                .flatMap(telemetry -> InstanceLogs.sourceOf(target, id, spec).map(telemetry::variables))
+                .ifPresent(assigned::putAll);
         assigned.putAll(inputs.secrets);
         variables.putAll(assigned);
         spec.env().forEach((name, value) -> variables.put(name, substitute(value, assigned)));

@@ -80,7 +80,7 @@ final class ManagedProcess implements Supervisor.Program {
     public List<String> command(Sandbox sandbox) throws InterruptedException {
         enter(Phase.STARTING);
         port = agent.assignPort(id);
-        launch = Optional.of(new Launch(agent, id, spec, port, sandbox, this::log));
+        launch = Optional.of(new Launch(agent, target, id, spec, port, sandbox, this::log));
         return spec.command();
     }
 
@@ -115,7 +115,7 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public boolean log(String line) {
-        agent.logs().write(target, id, line);
+        agent.logs().write(target, id, spec, line);
         return false;
     }
 

@@ -96,7 +96,7 @@ public record Simulation(
     /** What a signal would measure. A query is taken to return the load itself. */
     double measure(Signal.Type type, Step step) {
         return switch (type) {
-            case RATE, PROMQL -> step.rate;
+            case RATE, METRIC, PROMQL -> step.rate;
             case CONCURRENCY -> step.backlog + step.served * serviceTime.toMillis() / 1e3;
             case LATENCY -> step.rate + step.backlog > 0 ? latencyMillis(step) : 0;
             case LAG, QUEUE, LIST -> step.backlog;

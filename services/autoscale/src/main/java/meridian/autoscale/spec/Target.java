@@ -60,8 +60,9 @@ public record Target(
      * @throws IllegalArgumentException with a line for each error
      */
     public static Target ofService(String name, String text, ProcessSpec process) {
-        Draft<Policy> draft =
-                ConfigFile.draftUntrusted(text, fields -> Policy.readOfService(fields, process.service()));
+        Draft<Policy> draft = ConfigFile.draftUntrusted(
+                text,
+                fields -> Policy.readOfService(fields, new Signal.Owner(name.split("\\.", 2)[0], process.service())));
         Target target =
                 new Target(name, List.of(), process, draft.value(), process.interval(), TIMEOUT, SIGNAL_AGE_MAX);
         FileErrors errors = new FileErrors(text, draft);

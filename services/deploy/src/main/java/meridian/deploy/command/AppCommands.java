@@ -24,6 +24,7 @@ import meridian.deploy.state.Release;
 import meridian.node.application.ApplicationApi;
 import meridian.node.application.RunFollower;
 import meridian.server.config.Kind;
+import meridian.telemetry.command.TelemetryCommands;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,43 +39,48 @@ public final class AppCommands {
         return CommandEntry.group(
                 "app",
                 "Shows and operates applications.",
-                () -> List.of(
-                        CommandEntry.of("list", () -> new ListAll()),
-                        ApiCommand.read("show", DeployApi.STATUS, "app show shop", AppText::status),
-                        CommandEntry.of("logs", () -> new LogsCommand()),
-                        ApiCommand.table(
-                                "releases",
-                                DeployApi.RELEASES,
-                                "app releases shop",
-                                "RELEASE TIME AUTHOR CAUSE STATE BUILDS MESSAGE",
-                                AppText::row),
-                        ApiCommand.read("release", DeployApi.RELEASE, "app release shop 7", AppText::release),
-                        CommandEntry.of("rollback", () -> new Rollback()),
-                        CommandEntry.of("restart", () -> new Restart()),
-                        CommandEntry.of("run", () -> new RunCommand()),
-                        ApiCommand.table(
-                                "runs",
-                                DeployApi.RUNS,
-                                "app runs shop\napp runs shop --job report",
-                                "RUN TRIGGER DUE NODE STATE DURATION MESSAGE",
-                                AppText::row),
-                        ApiCommand.change(
-                                "cancel",
-                                DeployApi.CANCEL,
-                                "app cancel shop report-7",
-                                run -> "Stopping run \"" + run.run() + "\"."),
-                        ApiCommand.table(
-                                "progress",
-                                ApplicationApi.RUNS,
-                                "app progress shop",
-                                "NODE STATE STEPS ACTIVITY",
-                                run -> List.of(
-                                        run.node(),
-                                        Kind.written(run.state()),
-                                        run.done() + " of " + run.steps(),
-                                        AppText.firstLine(run.activity()))),
-                        CommandEntry.of("token", () -> new Token()),
-                        CommandEntry.of("delete", () -> new Delete())));
+                () -> Stream.concat(own().stream(), TelemetryCommands.all().stream())
+                        .toList());
+    }
+
+    private static List<CommandEntry> own() {
+        return List.of(
+                CommandEntry.of("list", () -> new ListAll()),
+                ApiCommand.read("show", DeployApi.STATUS, "app show shop", AppText::status),
+                CommandEntry.of("logs", () -> new LogsCommand()),
+                ApiCommand.table(
+                        "releases",
+                        DeployApi.RELEASES,
+                        "app releases shop",
+                        "RELEASE TIME AUTHOR CAUSE STATE BUILDS MESSAGE",
+                        AppText::row),
+                ApiCommand.read("release", DeployApi.RELEASE, "app release shop 7", AppText::release),
+                CommandEntry.of("rollback", () -> new Rollback()),
+                CommandEntry.of("restart", () -> new Restart()),
+                CommandEntry.of("run", () -> new RunCommand()),
+                ApiCommand.table(
+                        "runs",
+                        DeployApi.RUNS,
+                        "app runs shop\napp runs shop --job report",
+                        "RUN TRIGGER DUE NODE STATE DURATION MESSAGE",
+                        AppText::row),
+                ApiCommand.change(
+                        "cancel",
+                        DeployApi.CANCEL,
+                        "app cancel shop report-7",
+                        run -> "Stopping run \"" + run.run() + "\"."),
+                ApiCommand.table(
+                        "progress",
+                        ApplicationApi.RUNS,
+                        "app progress shop",
+                        "NODE STATE STEPS ACTIVITY",
+                        run -> List.of(
+                                run.node(),
+                                Kind.written(run.state()),
+                                run.done() + " of " + run.steps(),
+                                AppText.firstLine(run.activity()))),
+                CommandEntry.of("token", () -> new Token()),
+                CommandEntry.of("delete", () -> new Delete()));
     }
 
     /** Shows the progress of a release, and returns it when it has ended. */

@@ -2,10 +2,14 @@ package meridian.deploy.command;
 
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.command.ClusterConnection;
 import meridian.command.Output;
 import meridian.command.Text;
 import meridian.deploy.DeployApi;
+import meridian.telemetry.api.Results;
+import meridian.telemetry.command.LogHistory;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,11 +17,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
-        description = "Prints the output of an application's instances and runs.",
+        description =
+                "Prints the output of an application's instances and runs. With a time or a filter it searches all its stored logs.",
         footer = {
             "",
             "Examples:",
             "  meridian app logs shop --follow",
+            "  meridian app logs shop --since 2d --grep timeout",
             "  meridian app logs shop report --process report-7"
         })
 final class LogsCommand extends AppCommands.OfApplication {
@@ -41,24 +47,39 @@ final class LogsCommand extends AppCommands.OfApplication {
     @Mixin
     private final Output output = new Output(screen);
 
+    @Mixin
+    private final LogHistory history = new LogHistory();
+
+    private void print(Results.LogRecord record) {
+        output.next(() -> record, () -> screen.print(LogHistory.line(record)));
+    }
+
     private void print(String line) {
         output.next(() -> line, () -> screen.print(Text.printable(line)));
     }
 
     @Override
     protected void run(ClusterConnection cluster) {
+        if (history.isNeededFor(name)) {
+            Supplier<List<Results.LogRecord>> next = () -> history.next(cluster, name, of, process, lines, screen);
+            show(next.get(), next, this::print);
+            return;
+        }
         LogFollower follower = new LogFollower(since -> DeployApi.LOGS.send(
                 cluster,
                 new DeployApi.Tail(name, of, process, since, since == 0 ? Math.max(1, lines) : Integer.MAX_VALUE)));
-        List<String> first = follower.next().stream().limit(Math.max(0, lines)).toList();
+        show(follower.next().stream().limit(Math.max(0, lines)).toList(), follower::next, this::print);
+    }
+
+    private <T> void show(List<T> first, Supplier<List<T>> next, Consumer<T> print) {
         if (follows) {
-            first.forEach(this::print);
+            first.forEach(print);
         } else {
-            output.print(() -> first, () -> first.forEach(this::print));
+            output.print(() -> first, () -> first.forEach(print));
         }
         while (follows && !screen.out().checkError() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LogFollower.INTERVAL.toNanos());
-            follower.next().forEach(this::print);
+            next.get().forEach(print);
         }
     }
 }

@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.autoscale.policy.Policy;
+import meridian.autoscale.policy.Signal;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.component.ServiceRoutes;
@@ -48,7 +49,7 @@ public record Service(
                 "a service with a route needs a port: remove health: none");
         var _ = fields.group(
                 "instances",
-                inner -> Policy.readOfService(inner, ""),
+                inner -> Policy.readOfService(inner, new Signal.Owner("", "")),
                 "Its size in each region, with the keys of an autoscaling policy.");
         return new Service(
                 process,

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.component.Subjects;
+import meridian.component.Telemetry;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.guard.Guard;
 import meridian.edge.request.Request;
@@ -41,6 +42,7 @@ public record ConfigSnapshot(
         Map<String, OriginTls> security,
         RequestObserver observer,
         Optional<Tracer> tracer,
+        Optional<Telemetry> telemetry,
         List<BuiltInHandler> builtIns,
         Optional<HttpCache> cache,
         Optional<Tiers> tiers,

@@ -191,6 +191,12 @@ final class Exchange {
             reply(Reply.of(HttpResponseStatus.NOT_FOUND, "No route matches " + request.host() + request.path() + "."));
             return;
         }
+        if (span == null
+                && snapshot.telemetry().isPresent()
+                && found.route().service().isPresent()) {
+            span = RequestSpans.begin(
+                    snapshot.telemetry().get(), found.route().service().get(), request);
+        }
         match = found;
         limits(found);
         headBytes += found.route().addedBytes(request);

@@ -34,6 +34,7 @@ public final class Route {
     private final OwnHeaders own;
     private final Leads leads;
     private final Optional<String> mirror;
+    private final Optional<String> service;
     private final AtomicInteger dice;
     private final String fingerprint;
     private final long placeholders;
@@ -48,6 +49,9 @@ public final class Route {
                 .sum();
         this.own = config.requestHeaders().own();
         this.mirror = config.mirror().map(Mirror::service);
+        this.service = config.destination() instanceof Services(var shares)
+                ? Optional.of(shares.getFirst().service())
+                : Optional.empty();
         this.dice = new AtomicInteger((int) randomness.nextLong());
         this.leads = switch (config.destination()) {
             case Services(var shares) -> split(shares);
@@ -57,6 +61,11 @@ public final class Route {
             case Fixed(var reply) -> always(new Action.Respond(reply));
             case Folder folder -> files(new StaticFiles(folder, disk, objects));
         };
+    }
+
+    /** Returns the service to which it leads; for a split, the first. */
+    public Optional<String> service() {
+        return service;
     }
 
     /** Estimates the memory that its rewrite and its headers add to a request. */

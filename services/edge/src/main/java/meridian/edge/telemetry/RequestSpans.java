@@ -1,7 +1,9 @@
 package meridian.edge.telemetry;
 
+import meridian.component.Telemetry;
 import meridian.edge.request.Request;
 import meridian.server.trace.Tracer;
+import org.jspecify.annotations.Nullable;
 
 /** Request spans, following OpenTelemetry's semantic conventions. */
 public final class RequestSpans {
@@ -14,6 +16,16 @@ public final class RequestSpans {
         Tracer.Span span =
                 tracer.begin(request.method().name(), request.headers().get(Tracer.TRACEPARENT));
         request.headers().set(Tracer.TRACEPARENT, span.traceparent());
+        return span;
+    }
+
+    /** Begins a span for the application that has the service. Returns null if there is none, or if the request is not sampled. */
+    public static Tracer.@Nullable Span begin(Telemetry telemetry, String service, Request request) {
+        Tracer.Span span = telemetry.beginRequest(
+                service, request.method().name(), request.headers().get(Tracer.TRACEPARENT));
+        if (span != null) {
+            request.headers().set(Tracer.TRACEPARENT, span.traceparent());
+        }
         return span;
     }
 

@@ -51,6 +51,8 @@ public final class Parameters {
             hot_standby_feedback on
             timezone UTC
             default_text_search_config pg_catalog.english
+            log_min_duration_statement 500ms
+            log_parameter_max_length 0
             log_checkpoints off""");
 
     private static final Map<String, String> FIXED = parse("""
@@ -77,7 +79,7 @@ public final class Parameters {
     private static final Pattern FOR_ADMINS = Pattern.compile(
             "(autovacuum|vacuum|enable|checkpoint|bgwriter|default|effective|cpu|parallel|max_parallel|max_standby|max_pred|log_min)(_.*)?"
                     + "|.*_(mem|cost|collapse_limit)|(statement|lock|deadlock|transaction|idle_session|idle_in_transaction_session)_timeout|(shared|temp|wal)_buffers"
-                    + "|max_(connections|worker_processes|prepared_transactions|locks_per_transaction|wal_size)|log_(statement|checkpoints|lock_waits|temp_files)"
+                    + "|max_(connections|worker_processes|prepared_transactions|locks_per_transaction|wal_size)|log_(statement|parameter_max_length|checkpoints|lock_waits|temp_files)"
                     + "|jit|timezone|datestyle|search_path|wal_compression|track_io_timing");
 
     private Parameters() {}

@@ -16,9 +16,11 @@ public final class ServerLog implements AutoCloseable {
 
     private final Path file;
     private final Disk disk;
+    private final SlowStatements slow;
     private final LineLog<String> lines;
 
-    public ServerLog(DataDirectory data, Disk disk) {
+    public ServerLog(DataDirectory data, Disk disk, SlowStatements slow) {
+        this.slow = slow;
         this.file = data.logFile();
         this.disk = disk;
         this.lines = LineLog.open(
@@ -41,6 +43,7 @@ public final class ServerLog implements AutoCloseable {
 
     void write(String line) {
         lines.write(line);
+        slow.accept(line);
     }
 
     public List<String> tail() {

@@ -1,37 +1,39 @@
-package meridian.query;
+package meridian.component;
 
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Hashes;
-import meridian.component.Formats;
-import meridian.component.ObjectSource;
 import meridian.server.Refusal;
 
 /** Local copies of objects for DuckDB. It evicts the least recently used one that no query has pinned. */
-final class ObjectCache {
+public final class ObjectCache {
     private static final int CHUNK_BYTES = 4 << 20;
 
     /** Each entry counts as at least this, which bounds their number. */
     private static final int ENTRY_BYTES_MIN = 64 << 10;
 
     private final Disk disk;
+    private final String setting;
 
     private final long bytesMax;
     private final Map<Path, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
-    ObjectCache(Disk disk, long bytesMax) {
+    /** @param setting the name of its size in the configuration */
+    public ObjectCache(Disk disk, String setting, long bytesMax) {
+        this.setting = setting;
         this.disk = disk;
         this.bytesMax = bytesMax;
     }
 
     /** One version of an object. */
-    final class Entry {
+    public final class Entry {
         private final Path file;
         private final long size;
         private int pins;
@@ -43,17 +45,17 @@ final class ObjectCache {
         }
 
         /** @param check is called between chunks, and throws to give up */
-        synchronized Path fill(ObjectSource.StoredObject object, Runnable check) {
+        public synchronized Path fill(Supplier<ObjectSource.StoredObject> object, Runnable check) {
             if (!complete) {
                 disk.createFolders(file.resolveSibling(""));
-                copy(object, disk, file, check);
+                copy(object.get(), disk, file, check);
                 complete = true;
             }
             return file;
         }
     }
 
-    static void copy(ObjectSource.StoredObject object, Disk disk, Path file, Runnable check) {
+    public static void copy(ObjectSource.StoredObject object, Disk disk, Path file, Runnable check) {
         try (Disk.Appender out = disk.create(file)) {
             for (long at = 0; at < object.size(); at += CHUNK_BYTES) {
                 check.run();
@@ -63,16 +65,19 @@ final class ObjectCache {
     }
 
     /** @param folder that of the user's copies. Users share none, since their workers can change them */
-    synchronized Entry pin(Path folder, String url, ObjectSource.StoredObject object) {
+    public Entry pin(Path folder, String url, ObjectSource.StoredObject object) {
+        return pin(folder, object.etag() + object.modified() + url, object.size());
+    }
+
+    /** @param version identifies the content */
+    public synchronized Entry pin(Path folder, String version, long size) {
         String name = HexFormat.of()
-                .formatHex(Hashes.sha256()
-                        .digest(Bytes.utf8(object.etag() + object.modified() + url)
-                                .array()));
+                .formatHex(Hashes.sha256().digest(Bytes.utf8(version).array()));
         Entry entry = entries.get(folder.resolve(name));
         if (entry == null) {
-            entry = new Entry(folder.resolve(name), Math.max(ENTRY_BYTES_MIN, object.size()));
+            entry = new Entry(folder.resolve(name), Math.max(ENTRY_BYTES_MIN, size));
             if (entry.size > bytesMax || !shrinkTo(bytesMax - entry.size)) {
-                throw new Refusal("The objects of the running queries exceed query.cache-size, which is "
+                throw new Refusal("The objects of the running queries exceed " + setting + ", which is "
                         + Formats.bytes(bytesMax) + ".");
             }
             entries.put(entry.file, entry);
@@ -82,12 +87,12 @@ final class ObjectCache {
         return entry;
     }
 
-    synchronized void unpin(Entry entry) {
+    public synchronized void unpin(Entry entry) {
         entry.pins--;
     }
 
     /** Returns whether there was any. */
-    synchronized boolean evictUnused() {
+    public synchronized boolean evictUnused() {
         long before = bytes;
         shrinkTo(0);
         return bytes < before;
@@ -105,7 +110,7 @@ final class ObjectCache {
         return bytes <= target;
     }
 
-    synchronized long bytes() {
+    public synchronized long bytes() {
         return bytes;
     }
 }

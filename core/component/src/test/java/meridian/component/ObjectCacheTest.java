@@ -1,4 +1,4 @@
-package meridian.query;
+package meridian.component;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
 import meridian.base.Machine;
-import meridian.component.ObjectSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,14 +29,14 @@ class ObjectCacheTest {
 
     private Path use(ObjectCache cache, String name, String etag) {
         ObjectCache.Entry entry = cache.pin(folder, name, object(etag));
-        Path file = entry.fill(object(etag), () -> {});
+        Path file = entry.fill(() -> object(etag), () -> {});
         cache.unpin(entry);
         return file;
     }
 
     @Test
     void each_version_is_fetched_once_and_the_least_recently_used_is_evicted() {
-        ObjectCache cache = new ObjectCache(Machine.disk(), 2 * SIZE);
+        ObjectCache cache = new ObjectCache(Machine.disk(), "query.cache-size", 2 * SIZE);
         Path first = use(cache, "a", "1");
         Path second = use(cache, "a", "2");
         use(cache, "a", "1");
@@ -49,7 +48,7 @@ class ObjectCacheTest {
 
     @Test
     void pinned_objects_are_not_evicted() {
-        ObjectCache cache = new ObjectCache(Machine.disk(), SIZE);
+        ObjectCache cache = new ObjectCache(Machine.disk(), "query.cache-size", SIZE);
         cache.pin(folder, "a", object("1"));
         assertThatThrownBy(() -> cache.pin(folder, "b", object("1"))).hasMessageContaining("query.cache-size");
     }

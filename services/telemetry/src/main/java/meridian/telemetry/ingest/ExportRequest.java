@@ -1,0 +1,182 @@
+package meridian.telemetry.ingest;
+
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+import meridian.base.ByteWriter;
+import meridian.base.Bytes;
+import meridian.server.AdminResponse;
+import meridian.server.Json;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import meridian.telemetry.api.Payload;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the headers and the framing of an OTLP request, and writes its response. */
+record ExportRequest(HttpRequest head) {
+    private static final String JSON = "application/json";
+    private static final String PROTOBUF = "application/x-protobuf";
+    private static final String GRPC = "application/grpc";
+
+    /** A gRPC message begins with a flag for compression, and its length. */
+    private static final int PREFIX_BYTES = 1 + Integer.BYTES;
+
+    /** This is the tag of the field {@code message} in {@code google.rpc.Status}. */
+    private static final int MESSAGE_TAG = 0x12;
+
+    private static final int GRPC_UNAVAILABLE = 14;
+
+    /** Maps HTTP statuses to gRPC's codes. Clients repeat a request with none of these. */
+    private static final Map<Integer, Integer> FINAL_CODES =
+            Map.of(400, 3, 401, 16, 403, 7, 404, 5, 405, 12, 409, 9, 413, 8, 415, 12);
+
+    /** A refusal with its HTTP status. */
+    static final class Rejection extends RuntimeException {
+        private final int status;
+
+        Rejection(int status, String message) {
+            super(message, null, false, false);
+            this.status = status;
+        }
+
+        static Rejection of(Throwable failure) {
+            return switch (failure) {
+                case CompletionException wrapped -> of(Objects.requireNonNull(wrapped.getCause()));
+                case Rejection rejection -> rejection;
+                case Refusal refusal -> new Rejection(refusal.code().status(), Tasks.messageOf(refusal));
+                case Throwable _ -> new Rejection(AdminResponse.UNAVAILABLE, "The node cannot store the request now.");
+            };
+        }
+
+        boolean isRetryable() {
+            return !FINAL_CODES.containsKey(status);
+        }
+    }
+
+    Optional<String> header(String name) {
+        return Optional.ofNullable(head.headers().get(name));
+    }
+
+    private String type() {
+        return header("content-type")
+                .orElse("")
+                .replaceFirst("(?s)(\\+proto)?\\s*(;.*)?$", "")
+                .toLowerCase(Locale.ROOT);
+    }
+
+    private boolean isGrpc() {
+        return type().equals(GRPC);
+    }
+
+    private String encoding() {
+        return header(isGrpc() ? "grpc-encoding" : "content-encoding")
+                .orElse("identity")
+                .toLowerCase(Locale.ROOT);
+    }
+
+    private Payload.Signal signal() {
+        String path = head.uri().split("\\?", 2)[0];
+        return Stream.of(Payload.Signal.values())
+                .filter(each -> path.equals(isGrpc() ? each.grpcPath() : each.httpPath()))
+                .findFirst()
+                .orElseThrow(() -> new Rejection(
+                        AdminResponse.NOT_FOUND, "The paths of OTLP/HTTP are /v1/traces, /v1/logs and /v1/metrics."));
+    }
+
+    /** Throws a {@link Rejection} unless the headers are those of an export. */
+    void check() {
+        int unsupported = HttpResponseStatus.UNSUPPORTED_MEDIA_TYPE.code();
+        // A browser sends an origin with each POST, also after DNS rebinding.
+        require(header("origin").isEmpty(), AdminResponse.FORBIDDEN, "Requests from web pages are not allowed.");
+        var _ = signal();
+        require(head.method().equals(HttpMethod.POST), AdminResponse.METHOD_NOT_ALLOWED, "The method must be POST.");
+        require(
+                List.of(JSON, PROTOBUF, GRPC).contains(type()),
+                unsupported,
+                "The content type must be " + PROTOBUF + " or " + JSON + ".");
+        require(encoding().matches("identity|gzip"), unsupported, "The only compression is gzip.");
+    }
+
+    private static void require(boolean condition, int status, String message) {
+        if (!condition) {
+            throw new Rejection(status, message);
+        }
+    }
+
+    /** Returns nothing for an empty message. */
+    Optional<Payload> payload(byte[] body, long nowMillis) {
+        boolean isGrpc = isGrpc();
+        require(
+                !isGrpc
+                        || (body.length >= PREFIX_BYTES
+                                && ByteBuffer.wrap(body).getInt(1) == body.length - PREFIX_BYTES),
+                AdminResponse.BAD_REQUEST,
+                "The call must have exactly one message.");
+        byte[] message = isGrpc ? Arrays.copyOfRange(body, PREFIX_BYTES, body.length) : body;
+        return Optional.of(new Payload(
+                        signal(),
+                        type().equals(JSON),
+                        isGrpc ? body[0] != 0 : encoding().equals("gzip"),
+                        nowMillis,
+                        Bytes.wrap(message)))
+                .filter(_ -> message.length > 0);
+    }
+
+    FullHttpResponse response(@Nullable Rejection rejection) {
+        if (isGrpc()) {
+            return grpcResponse(rejection);
+        }
+        boolean inProtobuf = type().equals(PROTOBUF);
+        byte[] body = inProtobuf ? new byte[0] : Json.encode(Map.of());
+        if (rejection != null) {
+            String message = Tasks.messageOf(rejection);
+            body = inProtobuf
+                    ? new ByteWriter(1).u8(MESSAGE_TAG).text(message).toArray()
+                    : Json.encode(Map.of("message", message));
+        }
+        FullHttpResponse response = of(
+                rejection == null ? AdminResponse.OK : rejection.status,
+                inProtobuf ? PROTOBUF : JSON,
+                head.method().equals(HttpMethod.HEAD) ? new byte[0] : body);
+        HttpUtil.setContentLength(response, body.length);
+        if (rejection != null && rejection.isRetryable()) {
+            response.headers().set(HttpHeaderNames.RETRY_AFTER, "2");
+        }
+        return response;
+    }
+
+    private static FullHttpResponse grpcResponse(@Nullable Rejection rejection) {
+        FullHttpResponse response = of(AdminResponse.OK, GRPC, new byte[rejection == null ? PREFIX_BYTES : 0]);
+        response.headers().set("grpc-accept-encoding", "gzip");
+        if (rejection == null) {
+            response.trailingHeaders().set("grpc-status", "0");
+        } else {
+            response.headers()
+                    .setInt("grpc-status", FINAL_CODES.getOrDefault(rejection.status, GRPC_UNAVAILABLE))
+                    .set("grpc-message", Tasks.messageOf(rejection).replaceAll("[^ -$&-~]", "?"));
+        }
+        return response;
+    }
+
+    private static FullHttpResponse of(int status, String type, byte[] body) {
+        FullHttpResponse response = new DefaultFullHttpResponse(
+                HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(body));
+        response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
+        return response;
+    }
+}

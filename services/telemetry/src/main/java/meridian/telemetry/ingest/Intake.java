@@ -1,0 +1,92 @@
+package meridian.telemetry.ingest;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission.Action;
+import meridian.cluster.ClusterMember;
+import meridian.component.NodeContext;
+import meridian.component.Telemetry;
+import meridian.component.api.Denials;
+import meridian.component.api.Releases;
+import meridian.pipeline.WorkerPackage;
+import meridian.server.Refusal;
+import meridian.store.Reply;
+import meridian.telemetry.api.Payload;
+import meridian.telemetry.spec.Tenants;
+
+/**
+ * Decides whether this node takes a payload, and puts it into the spools.
+ *
+ * @param workers without them the node can only forward
+ */
+public record Intake(
+        NodeContext node,
+        Tenants tenants,
+        WorkerPackage workers,
+        Spools toStore,
+        Optional<Spools> toForward,
+        Counters counters) {
+
+    /** The header that names a request's application. An application's own user needs none. */
+    public static final String APPLICATION_HEADER = "meridian-application";
+
+    /** Returns the application as which the request may write, or fails with a {@link Refusal}. */
+    CompletableFuture<String> authorize(Optional<String> token, Optional<String> certified, Optional<String> named) {
+        return node.access()
+                .callers()
+                .identify(token, certified, Caller.ANONYMOUS)
+                .thenApply(reply -> {
+                    if (reply instanceof Reply.NotApplied<Caller> || reply instanceof Reply.Unknown<Caller>) {
+                        throw new Refusal(Refusal.Code.UNAVAILABLE, "The token cannot be checked now.");
+                    }
+                    Caller caller = reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED;
+                    Authorizer user = node.access().authorizer(caller);
+                    if (user.login().isPresent()) {
+                        throw new Refusal(
+                                Refusal.Code.UNAUTHENTICATED,
+                                "A valid token is required, in the header Authorization.");
+                    }
+                    String application = named.or(() -> Releases.applicationOf(Caller.nameOf(caller)))
+                            .orElse(Tenants.DEFAULT);
+                    Denials.of(user, Telemetry.PERMISSION, Action.WRITE, application)
+                            .ifPresent(denial -> {
+                                throw new Refusal(Refusal.Code.PERMISSION_DENIED, denial);
+                            });
+                    return application;
+                });
+    }
+
+    boolean hasDestination() {
+        return toForward.isPresent() || workers.isInstalled();
+    }
+
+    /** Returns when the payload is on the disk. A forwarding endpoint that is down does not keep the node from storing. */
+    void accept(String application, Payload payload) {
+        if (!tenants.existsAfterCatchUp(application)) {
+            throw Refusal.notFound("application", application);
+        }
+        if (toForward.isEmpty()) {
+            workers.requireInstalled(node.locality().id());
+        }
+        if (node.diskAlarm().wasRefusing()) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "A disk is full, except for node.disk-reserve.");
+        }
+        if (node.cluster()
+                .nodes(ClusterMember::draining)
+                .contains(node.cluster().self().node())) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "This node is being removed.");
+        }
+        boolean stores = workers.isInstalled();
+        if (!(stores ? toStore : toForward.orElseThrow()).offer(application, payload)) {
+            throw new Refusal(
+                    Refusal.Code.BUSY,
+                    "Too much of this application's telemetry is waiting: see telemetry.spool-size.");
+        }
+        if (stores && toForward.isPresent() && !toForward.get().offer(application, payload)) {
+            counters.notForwarded().add(1);
+        }
+        counters.receivedBytes().add(payload.body().length());
+    }
+}

@@ -1,0 +1,243 @@
+package meridian.telemetry.store;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import meridian.base.Clock;
+import meridian.server.Json;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+import meridian.telemetry.api.Results;
+import meridian.telemetry.api.Searches;
+import meridian.telemetry.api.TelemetryTable;
+import meridian.telemetry.api.TelemetryWorkerApi;
+import meridian.telemetry.api.TelemetryWorkerApi.Scan;
+import meridian.telemetry.api.TimeRange;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the parts for a search, and lets the worker read them. It checks no permissions, and methods block. */
+public record Searcher(PartStore parts, WorkerProcess worker, Clock clock) {
+    private static final long DEFAULT_MILLIS = Duration.ofHours(1).toMillis();
+    private static final TimeRange ALL_TIME =
+            new TimeRange(0, Instant.parse("2200-01-01T00:00:00Z").toEpochMilli());
+    private static final long METRIC_STEP_MILLIS = 15_000;
+    private static final int GROUPS_MAX = 50;
+    private static final int LINES_MAX = 20;
+    private static final int CALLS_MAX = 500;
+    private static final int ITEMS_DEFAULT = 100;
+    private static final int ITEMS_MAX = 2000;
+
+    /** A search that wants only the newest rows reads this much at a time. */
+    private static final long CHUNK_BYTES = 16 << 20;
+
+    private TimeRange range(@Nullable Long from, @Nullable Long to) {
+        worker.requireInstalled();
+        long end = Objects.requireNonNullElse(to, clock.unixMillis());
+        long start = Math.max(0, Objects.requireNonNullElse(from, end - DEFAULT_MILLIS));
+        if (start >= end || end > ALL_TIME.to()) {
+            throw new Refusal(
+                    Refusal.Code.INVALID, "The start must precede the end, and both are in Unix milliseconds.");
+        }
+        return new TimeRange(start, end);
+    }
+
+    /** Returns nothing if there are no parts. */
+    private <R> Optional<R> scan(
+            PipeRpc.Method<Scan, R> method,
+            List<Part> chosen,
+            TimeRange range,
+            long stepMillis,
+            int limit,
+            Object search) {
+        return chosen.isEmpty()
+                ? Optional.empty()
+                : Optional.of(parts.withFiles(
+                        chosen,
+                        files -> worker.call(method, new Scan(files, range, stepMillis, limit, Json.tree(search)))));
+    }
+
+    /** Requests are counted by the minute, so the range grows to whole minutes, as far as those have passed. */
+    public Results.Requests requests(Searches.RequestSearch search) {
+        TimeRange wanted = range(search.from(), search.to());
+        long step = wanted.step(TimeRange.MINUTE);
+        long end = Math.clamp(
+                clock.unixMillis(), wanted.to(), Math.ceilDiv(wanted.to(), TimeRange.MINUTE) * TimeRange.MINUTE);
+        TimeRange range = new TimeRange(wanted.from(), end).alignedTo(step);
+        return PartStore.retrying(() -> scan(
+                        TelemetryWorkerApi.REQUESTS,
+                        parts.active(search.name(), TelemetryTable.REQUESTS, range),
+                        range,
+                        step,
+                        GROUPS_MAX,
+                        search))
+                .orElse(new Results.Requests(range, step, List.of()));
+    }
+
+    /** The two spans of a call arrive at different nodes, so calls are found when they are asked for, among the newest spans. */
+    public Results.CallMap calls(Searches.Period search) {
+        TimeRange wanted = range(search.from(), search.to());
+        return PartStore.retrying(() -> {
+                    List<Part> all = parts.active(search.name(), TelemetryTable.SPANS, wanted);
+                    int chunk = chunkOf(all).size();
+                    long from = all.stream()
+                            .skip(chunk)
+                            .mapToLong(part -> part.range().to())
+                            .filter(end -> end < wanted.to() - METRIC_STEP_MILLIS)
+                            .findFirst()
+                            .orElse(wanted.from());
+                    TimeRange range = new TimeRange(from, wanted.to());
+                    return scan(
+                            TelemetryWorkerApi.CALLS,
+                            all.stream().filter(part -> part.overlaps(range)).toList(),
+                            range,
+                            0,
+                            CALLS_MAX,
+                            search);
+                })
+                .orElse(new Results.CallMap(wanted, List.of()));
+    }
+
+    private static List<Part> chunkOf(List<Part> newestFirst) {
+        int count = 0;
+        for (long bytes = 0; count < newestFirst.size() && bytes < CHUNK_BYTES; count++) {
+            bytes += newestFirst.get(count).bytes();
+        }
+        return newestFirst.subList(0, count);
+    }
+
+    public List<Results.Span> traces(Searches.TraceSearch search) {
+        TimeRange range = range(search.from(), search.to());
+        int limit = limitOf(search.limit());
+        Set<String> seen = new HashSet<>();
+        return newest(
+                        () -> parts.active(search.name(), TelemetryTable.SPANS, range),
+                        chunk -> scan(TelemetryWorkerApi.TRACES, chunk, range, 0, limit, search),
+                        Results.Span::startMicros,
+                        limit)
+                .stream()
+                .filter(span -> seen.add(span.traceId()))
+                .toList();
+    }
+
+    public List<Results.LogRecord> logs(Searches.LogSearch search) {
+        TimeRange range = range(search.from(), search.to());
+        int limit = limitOf(search.limit());
+        return newest(
+                () -> parts.active(search.name(), TelemetryTable.LOGS, range),
+                chunk -> scan(TelemetryWorkerApi.LOGS, chunk, range, 0, limit, search),
+                Results.LogRecord::micros,
+                limit);
+    }
+
+    private static int limitOf(@Nullable Integer wanted) {
+        if (wanted != null && (wanted < 1 || wanted > ITEMS_MAX)) {
+            throw new Refusal(
+                    Refusal.Code.INVALID,
+                    "A search returns 1 to " + ITEMS_MAX + " items. For more, use `meridian query`.");
+        }
+        return Objects.requireNonNullElse(wanted, ITEMS_DEFAULT);
+    }
+
+    /** Goes back in time until no older part can change the result. */
+    private static <T> List<T> newest(
+            Supplier<List<Part>> newestFirst,
+            Function<List<Part>, Optional<T[]>> search,
+            ToLongFunction<T> micros,
+            int limit) {
+        return PartStore.retrying(() -> {
+            List<T> found = List.of();
+            List<Part> left = newestFirst.get();
+            while (!left.isEmpty()
+                    && (found.size() < limit
+                            || left.getFirst().range().to() * 1000 > micros.applyAsLong(found.getLast()))) {
+                List<Part> chunk = chunkOf(left);
+                left = left.subList(chunk.size(), left.size());
+                found = Stream.concat(
+                                found.stream(), search.apply(chunk).stream().flatMap(Stream::of))
+                        .sorted(Comparator.comparingLong(micros).reversed())
+                        .limit(limit)
+                        .toList();
+            }
+            return found;
+        });
+    }
+
+    /** Returns the spans that a trace has in these applications. */
+    public Optional<Results.Trace> trace(Collection<String> applications, String id) {
+        worker.requireInstalled();
+        return PartStore.retrying(() -> {
+            Queue<TimeRange> times = new ConcurrentLinkedQueue<>();
+            Queue<Part> chosen = new ConcurrentLinkedQueue<>();
+            PartStore.inParallel(List.copyOf(applications), application -> {
+                List<TimeRange> own = scan(
+                                TelemetryWorkerApi.TRACE_TIMES,
+                                parts.active(application, TelemetryTable.TRACES, ALL_TIME),
+                                ALL_TIME,
+                                0,
+                                ITEMS_MAX,
+                                id)
+                        .map(List::of)
+                        .orElse(List.of());
+                if (times.addAll(own)) {
+                    parts.active(application, TelemetryTable.SPANS, ALL_TIME).stream()
+                            .filter(part -> own.stream().anyMatch(part::overlaps))
+                            .forEach(chosen::add);
+                }
+            });
+            return times.stream()
+                    .reduce((one, other) ->
+                            new TimeRange(Math.min(one.from(), other.from()), Math.max(one.to(), other.to())))
+                    .flatMap(range -> scan(TelemetryWorkerApi.TRACE, List.copyOf(chosen), range, 0, ITEMS_MAX, id))
+                    .filter(trace -> !trace.spans().isEmpty());
+        });
+    }
+
+    public Results.Metric[] metrics(Searches.Period search) {
+        TimeRange range = range(search.from(), search.to());
+        return PartStore.retrying(() -> scan(
+                        TelemetryWorkerApi.METRICS,
+                        parts.active(search.name(), TelemetryTable.METRICS, range),
+                        range,
+                        0,
+                        ITEMS_MAX,
+                        search))
+                .orElse(new Results.Metric[0]);
+    }
+
+    public Results.MetricChart chart(Searches.MetricSearch search) {
+        TimeRange range = range(search.from(), search.to());
+        long step = range.step(METRIC_STEP_MILLIS);
+        return metric(search, range.alignedTo(step), step);
+    }
+
+    /** Returns a chart whose only step is the whole range. */
+    public Results.MetricChart total(Searches.MetricSearch search) {
+        TimeRange range = range(search.from(), search.to());
+        return metric(search, range, range.millis());
+    }
+
+    private Results.MetricChart metric(Searches.MetricSearch search, TimeRange range, long step) {
+        long margin = TelemetryWorkerApi.METRIC_MARGIN_MILLIS;
+        TimeRange read = new TimeRange(range.from() - margin, range.to() + margin);
+        return PartStore.retrying(() -> scan(
+                        TelemetryWorkerApi.METRIC,
+                        parts.active(search.name(), TelemetryTable.METRICS, read),
+                        range,
+                        step,
+                        LINES_MAX,
+                        search))
+                .orElse(Results.MetricChart.empty(range, step));
+    }
+}

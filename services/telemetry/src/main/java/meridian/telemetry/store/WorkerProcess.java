@@ -1,0 +1,195 @@
+package meridian.telemetry.store;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import meridian.base.Disk;
+import meridian.component.NodeContext;
+import meridian.component.Startup;
+import meridian.pipeline.WorkerPackage;
+import meridian.server.ChildJvm;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+import meridian.server.Supervisor;
+import meridian.server.Tasks;
+import meridian.server.sandbox.Sandbox;
+import meridian.telemetry.api.TelemetryWorkerApi;
+import meridian.telemetry.spec.TelemetryConfig;
+import org.jspecify.annotations.Nullable;
+
+/** The child process that decodes and searches telemetry. A call starts it, and it stops when it is idle. It has no network. */
+public final class WorkerProcess implements AutoCloseable {
+    private static final Duration CALL_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private final NodeContext node;
+    private final Disk disk;
+    private final TelemetryConfig config;
+    private final WorkerPackage workers;
+    private final Path folder;
+    private final Path cacheFolder;
+    private final AtomicLong folders = new AtomicLong();
+    private @Nullable Child child;
+    private long calledNanos;
+    private boolean closed;
+
+    public WorkerProcess(
+            NodeContext node, TelemetryConfig config, WorkerPackage workers, Path folder, Path cacheFolder) {
+        this.node = node;
+        this.disk = node.environment().disk();
+        this.config = config;
+        this.workers = workers;
+        this.folder = folder;
+        this.cacheFolder = cacheFolder;
+        disk.delete(folder);
+    }
+
+    private final class Child implements Supervisor.Program {
+        final CompletableFuture<PipeRpc> ready = new CompletableFuture<>();
+        final CompletableFuture<Refusal> ended = new CompletableFuture<>();
+        final Supervisor supervisor = Supervisor.start(
+                new Supervisor.Settings("telemetry-worker", config.workerMemory(), POLL_INTERVAL),
+                this,
+                node.environment(),
+                node.sandboxes());
+
+        @Override
+        public List<String> command(Sandbox sandbox) {
+            Stream.of(folder, cacheFolder).forEach(disk::createPrivateFolder);
+            Path temporary = sandbox.write(folder).read(cacheFolder).temporaryFolder();
+            List<String> options = new ArrayList<>(ChildJvm.inFolder(temporary));
+            options.addAll(List.of(
+                    "-Dslf4j.internal.verbosity=ERROR",
+                    "-XX:-CreateCoredumpOnCrash",
+                    "-XX:+UseSerialGC",
+                    "-Xms32m",
+                    "-Xmx" + (config.workerMemory() >> 20) / 5 + "m"));
+            List<String> command = new ArrayList<>(
+                    workers.command(sandbox, "query-class-path", "meridian.sql.telemetry.TelemetryWorker", options));
+            // It has four instances of DuckDB.
+            command.addAll(List.of(temporary.toString(), Long.toString(config.workerMemory() / 6)));
+            return command;
+        }
+
+        @Override
+        public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
+            PipeRpc rpc = PipeRpc.to(process);
+            rpc.call(TelemetryWorkerApi.PING, true).get();
+            ready.complete(rpc);
+            AtomicBoolean hasResponded = new AtomicBoolean(true);
+            return () -> {
+                boolean responded = hasResponded.getAndSet(false);
+                if (responded) {
+                    rpc.call(TelemetryWorkerApi.PING, true).thenRun(() -> hasResponded.set(true));
+                }
+                return responded;
+            };
+        }
+
+        /** Its last log line may quote an application's data. */
+        @Override
+        public boolean failed(Supervisor.Exit exit) {
+            boolean ofMemory = exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED
+                    || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT;
+            ended.complete(
+                    ofMemory && ready.isDone()
+                            ? new Refusal("The worker exceeded telemetry.worker-memory.")
+                            : new Refusal(
+                                    Refusal.Code.UNAVAILABLE,
+                                    "The telemetry worker failed: "
+                                            + (ready.isDone() ? exit.message() : exit.describe()) + "."));
+            return false;
+        }
+
+        void stop(String reason) {
+            ended.complete(new Refusal(Refusal.Code.UNAVAILABLE, reason));
+            supervisor.close();
+        }
+    }
+
+    private synchronized Child running() {
+        if (closed) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "The node is stopping.");
+        }
+        if (child == null || child.ended.isDone()) {
+            child = new Child();
+        }
+        calledNanos = node.environment().ticker().nanos();
+        return child;
+    }
+
+    void requireInstalled() {
+        workers.requireInstalled(node.locality().id());
+    }
+
+    /** @throws Refusal with the code {@code UNAVAILABLE} unless the request itself may be at fault */
+    public <Q, R> R call(PipeRpc.Method<Q, R> method, Q request) {
+        Child current = running();
+        // If the pipe is closed, the supervisor is about to report why.
+        CompletableFuture<R> response = current.ready.thenCompose(rpc -> rpc.call(method, request)
+                .exceptionallyCompose(
+                        e -> rpc.hasEnded() ? new CompletableFuture<>() : CompletableFuture.failedFuture(e)));
+        try {
+            if (CompletableFuture.anyOf(response, current.ended).get(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    instanceof Refusal ended) {
+                throw ended;
+            }
+            return response.join();
+        } catch (ExecutionException e) {
+            throw new Refusal(Tasks.messageOf(e));
+        } catch (TimeoutException _) {
+            current.stop("The telemetry worker did not respond, and was stopped.");
+            throw new Refusal(Tasks.messageOf(current.ended.join()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new Refusal(Refusal.Code.UNAVAILABLE, "The call was interrupted.");
+        }
+    }
+
+    /** Runs the work with a new folder that the worker can write to. */
+    void inFolder(Consumer<Path> work) {
+        Path own = folder.resolve(Long.toString(folders.incrementAndGet()));
+        disk.createPrivateFolder(own);
+        try {
+            work.accept(own);
+        } finally {
+            disk.delete(own);
+        }
+    }
+
+    public synchronized boolean isRunning() {
+        return child != null && !child.ended.isDone();
+    }
+
+    /** The supervisor kills it if that lasts. */
+    public synchronized boolean isStalled() {
+        return child != null
+                && !child.ended.isDone()
+                && child.supervisor.status().state() == Supervisor.State.FAILED;
+    }
+
+    synchronized void stopIfIdle() {
+        if (child != null
+                && config.startup() != Startup.ALWAYS
+                && node.environment().ticker().since(calledNanos).compareTo(IDLE_TIMEOUT) > 0) {
+            child.stop("The telemetry worker was idle.");
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        Optional.ofNullable(child).ifPresent(each -> each.stop("The node is stopping."));
+    }
+}

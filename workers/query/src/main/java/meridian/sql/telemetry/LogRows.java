@@ -1,0 +1,71 @@
+package meridian.sql.telemetry;
+
+import io.opentelemetry.proto.logs.v1.LogRecord;
+import io.opentelemetry.proto.logs.v1.LogsDataOrBuilder;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.telemetry.api.Searches;
+import meridian.telemetry.api.TelemetryTable;
+
+/** Turns log records into rows. A line of a process's output has no fields, so its level and its trace are searched in its text. */
+final class LogRows {
+    private static final String LEVELS = "(TRACE|DEBUG|INFO|WARN|ERROR|FATAL)";
+    private static final Pattern LEVEL =
+            Pattern.compile("(?:(?i:(?:level|severity)\"?[:=] ?\"?%s)|\\b%<s)(?i:ING)?\\b".formatted(LEVELS));
+    private static final Pattern TRACE =
+            Pattern.compile("(?:(?i:trace[_.]?id)\"?[:=] ?\"?|traceparent='00-)([0-9a-f]{32})\\b");
+    private static final Pattern SPAN = Pattern.compile("(?i:span[_.]?id)\"?[:=] ?\"?([0-9a-f]{16})\\b");
+
+    private LogRows() {}
+
+    static void add(LogsDataOrBuilder data, Batch batch) {
+        for (var resource : data.getResourceLogsList()) {
+            Batch.Source process = batch.source(resource.getResource());
+            for (var scope : resource.getScopeLogsList()) {
+                Batch.Source source = process.in(scope.getScope());
+                scope.getLogRecordsList().stream()
+                        .filter(_ -> batch.takesMore())
+                        .forEach(log -> add(log, source, batch));
+            }
+        }
+    }
+
+    private static void add(LogRecord log, Batch.Source source, Batch batch) {
+        String body = log.hasBody() ? Values.text(log.getBody()) : Values.name(log.getEventName());
+        String ownLevel = Values.name(log.getSeverityText());
+        int severity = log.getSeverityNumberValue() > 0
+                ? log.getSeverityNumberValue()
+                : severityIn(ownLevel.isEmpty() ? Values.name(body) : ownLevel.toUpperCase(Locale.ROOT));
+        boolean hasTrace = !log.getTraceId().isEmpty();
+        batch.row(
+                TelemetryTable.LOGS,
+                log.getTimeUnixNano() == 0 ? log.getObservedTimeUnixNano() : log.getTimeUnixNano(),
+                source,
+                hasTrace ? Values.id(log.getTraceId(), SpanRows.TRACE_ID_BYTES) : find(TRACE, body),
+                hasTrace ? Values.id(log.getSpanId(), SpanRows.SPAN_ID_BYTES) : find(SPAN, body),
+                Stream.of(Searches.Level.values())
+                        .filter(level -> level.number() <= severity)
+                        .map(Enum::name)
+                        .reduce(ownLevel, (_, higher) -> higher),
+                (long) severity,
+                body,
+                Values.json(Values.attributes(log.getAttributesList())));
+    }
+
+    private static int severityIn(String text) {
+        Matcher level = LEVEL.matcher(text);
+        return level.find()
+                ? Searches.Level.valueOf(Objects.requireNonNullElse(level.group(1), level.group(2))
+                                .toUpperCase(Locale.ROOT))
+                        .number()
+                : 0;
+    }
+
+    private static String find(Pattern id, String body) {
+        Matcher found = id.matcher(body);
+        return found.find() ? found.group(1) : "";
+    }
+}

@@ -1,0 +1,145 @@
+package meridian.sql.telemetry;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import meridian.server.Json;
+import meridian.sql.DuckDb;
+import meridian.telemetry.api.Results;
+import meridian.telemetry.api.Searches;
+import meridian.telemetry.api.TelemetryWorkerApi.Scan;
+import meridian.telemetry.api.TimeRange;
+
+/** Finds spans and log records. */
+final class RecordQueries {
+    /** A response goes through the node's heap, so it has this many characters of attributes and bodies at most. */
+    private static final int CHARACTERS_MAX = 2 << 20;
+
+    private static final String ORIGIN =
+            "application, service_name, instance, region, release, epoch_us(timestamp) AS micros, trace_id, span_id";
+    private static final String SPAN =
+            ORIGIN + ", parent_span_id, span_name, span_kind, duration, status_code, status_message";
+    private static final TypeReference<Map<String, String>> MAP = new TypeReference<>() {};
+
+    private RecordQueries() {}
+
+    /** Returns the longest matching span of each of the newest traces. */
+    static Results.Span[] traces(DuckDb database, Scan scan) {
+        Searches.TraceSearch search = scan.as(Searches.TraceSearch.class);
+        Selection matching = new Selection(scan)
+                .and("service_name = ? OR (peer_kind = 'service' AND peer_name = ?)", search.service())
+                .and("span_name = ?", search.operation())
+                .and("region = ?", search.region())
+                .and("duration >= ?::DOUBLE * 1e6", search.slowerThanMillis())
+                .and("status_code = ?", search.errors() ? "Error" : null)
+                .withAttribute("span_attributes", search.attribute());
+        String sql = """
+                SELECT %s, '{}' AS span_attributes, '[]' AS events, '[]' AS links %s
+                  AND trace_id IN (SELECT trace_id %<s GROUP BY trace_id ORDER BY min(timestamp) DESC LIMIT %d)
+                QUALIFY row_number() OVER (PARTITION BY trace_id ORDER BY duration DESC) = 1 ORDER BY micros DESC""".formatted(SPAN, matching, scan.limit());
+        return database.rows(sql, RecordQueries::span).toArray(Results.Span[]::new);
+    }
+
+    /** Returns the ranges in which the trace may have spans. */
+    static TimeRange[] traceTimes(DuckDb database, Scan scan) {
+        Selection ofTrace =
+                new Selection(scan).and("trace_key = " + Schema.TRACE_KEY.formatted("?"), scan.as(String.class));
+        return database.rows(
+                        "SELECT DISTINCT epoch_ms(timestamp) %s ORDER BY 1 LIMIT %d".formatted(ofTrace, scan.limit()),
+                        row -> new TimeRange(row.getLong(1), row.getLong(1) + Schema.TRACE_SLOT_MILLIS))
+                .toArray(TimeRange[]::new);
+    }
+
+    /** A sender that has missed the response sends its spans again, and they are shown once. */
+    static Results.Trace trace(DuckDb database, Scan scan) {
+        String sql =
+                "SELECT %s, span_attributes, events, links, strlen(span_attributes || events || links) AS size %s ORDER BY timestamp LIMIT %d"
+                        .formatted(
+                                SPAN, new Selection(scan).and("trace_id = ?", scan.as(String.class)), scan.limit() + 1);
+        return database.query(sql, rows -> {
+            Set<Results.Span> spans = new LinkedHashSet<>();
+            boolean more = rows.next();
+            for (int size = 0, read = 0;
+                    more && size < CHARACTERS_MAX && read < scan.limit();
+                    more = rows.next(), read++) {
+                spans.add(span(rows));
+                size += rows.getInt("size");
+            }
+            return new Results.Trace(List.copyOf(spans), more);
+        });
+    }
+
+    /** Returns the newest first. If they are too long together, each is cut to an equal share. */
+    static Results.LogRecord[] logs(DuckDb database, Scan scan) {
+        Searches.LogSearch search = scan.as(Searches.LogSearch.class);
+        Selection matching = new Selection(scan)
+                .and("service_name = ?", search.service())
+                .and("instance = ?", search.instance())
+                .and("region = ?", search.region())
+                .and(
+                        "severity_number >= ?",
+                        search.level() == null ? null : search.level().number())
+                .and("contains(lower(body), lower(?))", search.text())
+                .and("trace_id = lower(?)", search.trace())
+                .and("span_id = lower(?)", search.span());
+        String sql =
+                "SELECT *, sum(strlen(body || log_attributes)) OVER () AS size FROM (SELECT %s, severity_text, body, log_attributes %s ORDER BY timestamp DESC LIMIT %d) ORDER BY micros DESC"
+                        .formatted(ORIGIN, matching, scan.limit());
+        return database.rows(sql, row -> {
+                    int share =
+                            row.getLong("size") > CHARACTERS_MAX ? CHARACTERS_MAX / 2 / scan.limit() : CHARACTERS_MAX;
+                    String attributes = row.getString("log_attributes");
+                    return new Results.LogRecord(
+                            row.getLong("micros"),
+                            origin(row),
+                            row.getString("severity_text"),
+                            Values.cut(row.getString("body"), share),
+                            row.getString("trace_id"),
+                            row.getString("span_id"),
+                            attributes.length() > share
+                                    ? Map.of("(truncated)", Values.cut(attributes, share))
+                                    : parse(attributes, MAP));
+                })
+                .toArray(Results.LogRecord[]::new);
+    }
+
+    private static Results.Origin origin(ResultSet row) throws SQLException {
+        return new Results.Origin(
+                row.getString("application"),
+                row.getString("service_name"),
+                row.getString("instance"),
+                row.getString("region"),
+                row.getString("release"));
+    }
+
+    private static Results.Span span(ResultSet row) throws SQLException {
+        return new Results.Span(
+                row.getString("trace_id"),
+                row.getString("span_id"),
+                row.getString("parent_span_id"),
+                origin(row),
+                row.getString("span_name"),
+                row.getString("span_kind"),
+                row.getLong("micros"),
+                row.getLong("duration") / 1e6,
+                row.getString("status_code").equals("Error"),
+                row.getString("status_message"),
+                parse(row.getString("span_attributes"), MAP),
+                parse(row.getString("events"), new TypeReference<List<Results.SpanEvent>>() {}),
+                parse(row.getString("links"), new TypeReference<List<Results.SpanLink>>() {}));
+    }
+
+    private static <T> T parse(String json, TypeReference<T> type) {
+        try {
+            return Json.MAPPER.readValue(json, type);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package meridian.sql.telemetry;
+
+import meridian.server.Refusal;
+import meridian.sql.DuckDb;
+import meridian.telemetry.api.TelemetryWorkerApi;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the {@code FROM} and {@code WHERE} of a search. */
+final class Selection {
+    private final StringBuilder sql;
+
+    Selection(TelemetryWorkerApi.Scan scan) {
+        this(scan, 0);
+    }
+
+    /** @param marginMillis widens the range at both ends */
+    Selection(TelemetryWorkerApi.Scan scan, long marginMillis) {
+        sql = new StringBuilder("FROM %s WHERE timestamp >= epoch_ms(%d) AND timestamp < epoch_ms(%d)"
+                .formatted(
+                        Schema.read(scan.files()),
+                        scan.range().from() - marginMillis,
+                        scan.range().to() + marginMillis));
+    }
+
+    /** Adds a condition unless the value is null. Each question mark stands for the value. */
+    Selection and(String condition, @Nullable Object value) {
+        if (value != null) {
+            sql.append(" AND (").append(condition.replace("?", literal(value))).append(")");
+        }
+        return this;
+    }
+
+    /** @param pair {@code KEY=VALUE}, of the row's own attributes or of its resource */
+    Selection withAttribute(String column, @Nullable String pair) {
+        if (pair != null) {
+            String[] parts = pair.split("=", 2);
+            Refusal.unless(parts.length == 2, "An attribute is written as KEY=VALUE.");
+            sql.append(" AND ")
+                    .append(attribute(column, parts[0]))
+                    .append(" = ")
+                    .append(literal(parts[1]));
+        }
+        return this;
+    }
+
+    /** Returns the expression for an attribute's value, which is empty if it is not set. */
+    static String attribute(String column, String key) {
+        String pointer = literal("/" + key.replace("~", "~0").replace("/", "~1"));
+        return "coalesce(json_extract_string(%s, %s), json_extract_string(resource_attributes, %<s), '')"
+                .formatted(column, pointer);
+    }
+
+    private static String literal(Object value) {
+        Refusal.unless(value.toString().indexOf('\0') < 0, "A search cannot contain a NUL character.");
+        return DuckDb.literal(value);
+    }
+
+    @Override
+    public String toString() {
+        return sql.toString();
+    }
+}
