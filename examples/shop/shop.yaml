@@ -36,14 +36,14 @@ services:
   web:
     build: .
     before: [node, src/setup.js]   # creates the tables, and uploads the images
-    command: [node, src/web.js]
+    command: [node, --import, ./src/telemetry.js, src/web.js]
     memory: 384MiB
     instances:
       max: 3
       signals: {rate: {target: 8}}
   warehouse:
     build: .
-    command: [node, src/warehouse.js]
+    command: [node, --import, ./src/telemetry.js, src/warehouse.js]
     memory: 384MiB
     secrets: [INVOICE_KEY]
     health: none
@@ -64,6 +64,10 @@ gateway:                  # in place of the service's `route`, since the shop us
     - {service: shop-web, cache: true}
   listeners:
     shop: {address: "127.0.0.1:8080"}
+
+telemetry:
+  alerts:
+    errors: {error-rate: 5%, service: web, for: 1m}
 
 role:
   grants:

@@ -43,6 +43,16 @@ export class Cluster {
     await this.meridian("up", ...topology, `--config=${path("nodes.yaml")}`, ...options);
   }
 
+  /** Returns the spans of a recent order that was fulfilled in another region, or nothing if there is none yet. */
+  async traceAcrossRegions() {
+    const json = async (...args) => JSON.parse(await this.meridian("app", ...args, "--output", "json"));
+    for (const { traceId } of await json("traces", "shop", "warehouse", "--operation", "process orders", "--until", "25s")) {
+      const { spans } = await json("trace", traceId);
+      const distinct = (key) => new Set(spans.map(({ origin }) => origin[key])).size;
+      if (distinct("region") > 1 && distinct("service") === 3) return spans;
+    }
+  }
+
   async deploy(file = SHOP_FILE) {
     console.log("Applying shop.yaml.");
     await run(MERIDIAN, ["secret", "set", "INVOICE_KEY", "--app", "shop"], this.env, randomUUID());

@@ -21,6 +21,11 @@ export function liveView(url, cluster, shoppers, consoleUrl) {
   });
   app.use(express.static(fileURLToPath(new URL("view", import.meta.url))));
   app.get("/state", (request, response) => response.json(state));
+  app.get("/trace", async (request, response) => {
+    const spans = await cluster.traceAcrossRegions();
+    if (spans) response.redirect(`${consoleUrl}/#/telemetry?show=traces&trace=${spans[0].traceId}`);
+    else response.status(503).type("text").send("No order has crossed a region yet. Try again in a few seconds.");
+  });
   for (const [level, visitors] of Object.entries(VISITORS)) {
     app.post(`/traffic/${level}`, (request, response) => {
       [state.traffic, shoppers.visitors] = [level, visitors];

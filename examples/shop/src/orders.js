@@ -1,6 +1,7 @@
 import { getCart, replaceItems } from "./carts.js";
 import { products } from "./catalog.js";
 import { messaging, space } from "./clients.js";
+import { sending } from "./tracing.js";
 
 const orders = space("orders");
 const messages = await messaging();
@@ -21,14 +22,16 @@ export async function placeOrder(id, customer) {
   const value = JSON.stringify(order);
   // A Paxos space takes no part in transactions, so this key marks the version of the cart as ordered.
   const marker = `cart/${customer}/${cart.revision}`;
-  // This one becomes a message in the topic "orders", exactly once if the transaction commits.
-  const message = `meridian/kafka/outbox/orders/${id}/${id}`;
-  const { succeeded, responses } = await orders
-    .if(key, "Version", "==", 0)
-    .and(marker, "Version", "==", 0)
-    .then(orders.put(key).value(value), orders.put(marker).value(id), orders.put(message).value(value))
-    .else(orders.get(key), orders.get(marker))
-    .commit();
+  const { succeeded, responses } = await sending((traceparent) => {
+    // This key becomes a message in the topic "orders", exactly once if the transaction commits.
+    const message = `meridian/kafka/outbox/orders/${id}@${traceparent}/${id}`;
+    return orders
+      .if(key, "Version", "==", 0)
+      .and(marker, "Version", "==", 0)
+      .then(orders.put(key).value(value), orders.put(marker).value(id), orders.put(message).value(value))
+      .else(orders.get(key), orders.get(marker))
+      .commit();
+  });
   const [stored, marked] = succeeded ? [value, id] : responses.map((each) => each.response_range.kvs[0]?.value);
   if (marked) await replaceItems(cart, {});
   return stored ? JSON.parse(stored) : null;

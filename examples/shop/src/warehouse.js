@@ -3,6 +3,7 @@ import { createHmac } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { kafka, messaging, postgres, s3 } from "./clients.js";
 import { euros } from "./page.js";
+import { processing } from "./tracing.js";
 
 const ORDERS_AT_ONCE = 10;
 /** PostgreSQL's error classes for invalid data and violated constraints. */
@@ -58,7 +59,7 @@ async function fulfil({ value, offset }) {
 async function eachBatch({ batch, resolveOffset, heartbeat }) {
   for (let start = 0; start < batch.messages.length; start += ORDERS_AT_ONCE) {
     const messages = batch.messages.slice(start, start + ORDERS_AT_ONCE);
-    await Promise.all(messages.map(fulfil));
+    await Promise.all(messages.map((message) => processing(message, fulfil)));
     resolveOffset(messages.at(-1).offset);
     await heartbeat();
   }

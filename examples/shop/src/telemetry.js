@@ -1,0 +1,20 @@
+// Starts OpenTelemetry's tracing, which reads its settings from the variables that Meridian gives each instance.
+import { createRequire } from "node:module";
+import { OTLPTraceExporter } from "@opentelemetry/exporter-trace-otlp-proto";
+import { ExpressInstrumentation } from "@opentelemetry/instrumentation-express";
+import { HttpInstrumentation } from "@opentelemetry/instrumentation-http";
+import { PgInstrumentation } from "@opentelemetry/instrumentation-pg";
+import { detectResources, envDetector } from "@opentelemetry/resources";
+import { BatchSpanProcessor, NodeTracerProvider } from "@opentelemetry/sdk-trace-node";
+
+new NodeTracerProvider({
+  resource: detectResources({ detectors: [envDetector] }),
+  spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())],
+}).register();
+
+new HttpInstrumentation();
+new ExpressInstrumentation({ ignoreLayersType: ["middleware", "router", "request_handler"] });
+new PgInstrumentation({ requireParentSpan: true });
+
+// An instrumentation patches its library when that is required, but not when it is imported.
+["node:http", "node:https", "express", "pg"].forEach((name) => createRequire(import.meta.url)(name));
