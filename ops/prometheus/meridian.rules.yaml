@@ -111,14 +111,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }} has raised an alarm"
-          description: "`./meridian alarm` shows the alarm. NO_SPACE: writes are rejected until space is freed (`./meridian compact`, `./meridian defrag`) and the alarm is cleared (`./meridian alarm --clear`). CORRUPT: a replica differs, see docs/guides/failures.md."
+          description: "`./meridian alarm` shows the alarm. NO_SPACE: writes are rejected until space is freed (`./meridian compact`) and the alarm is cleared (`./meridian alarm --clear`). CORRUPT: a replica differs, see docs/guides/failures.md."
       - alert: MeridianDatabaseNearlyFull
         expr: meridian:store_full:ratio > 0.85
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "The database of {{ $labels.instance }} has reached {{ $value | humanizePercentage }} of its quota"
-          description: "At 100 % all writes are rejected. Run `./meridian compact`, then `./meridian defrag`, or raise `store.quota-bytes`."
+          description: "At 100 % all writes are rejected. Run `./meridian compact`, or raise `store.quota-bytes`."
       - alert: MeridianDiskSlow
         expr: meridian:raft_fsync_seconds:p99 > 0.25
         for: 10m

@@ -324,7 +324,7 @@ class NodeConfigTest {
                   ping-interval: 1s
                   silence-max: 5s
                 links: {shaping-allowed: true}
-                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB, verify-every: 7m, verify-rate: 3MiB}
+                spaces: {max: 3, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h, replicas-max: 9, split-size: 7MiB, split-requests: 77, merge-after: 3h, history: 4h, verify-every: 7m, verify-rate: 3MiB}
                 tracing: {endpoint: "http://10.0.0.7:4318", sample-ratio: 0.5}
                 backup: {to: {url: /mnt/backups}, every: 1h, keep: 3, full-every: 168h, verify-every: 48h, rate: 1MiB}
                 console: {enabled: false, history-step: 20s, places: {lab: "52.5, -13.4"}}
@@ -415,13 +415,15 @@ class NodeConfigTest {
                                 new TracingConfig(Optional.of(URI.create("http://10.0.0.7:4318")), 0.5),
                                 new SpacesConfig(
                                         3,
-                                        8 << 20,
                                         Duration.ofMillis(100),
                                         5,
                                         Duration.ofSeconds(9),
                                         Duration.ofHours(5),
                                         9,
                                         7 << 20,
+                                        77,
+                                        Duration.ofHours(3),
+                                        Duration.ofHours(4),
                                         new ReplicaVerifier.Schedule(Duration.ofMinutes(7), 3 << 20)),
                                 new EtcdConfig(
                                         new PortConfig(Address.parse("10.0.0.2:2379"), tls("d.pem", "e.pem", "f.pem")),

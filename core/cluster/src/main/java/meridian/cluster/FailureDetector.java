@@ -71,7 +71,8 @@ public final class FailureDetector {
         members = current;
         suspectSince.keySet().retainAll(members);
         views.keySet().retainAll(members);
-        members.forEach(member -> liveness(member, links));
+        Map<NodeId, List<LinkStatus>> byPeer = links.stream().collect(Collectors.groupingBy(LinkStatus::peer));
+members.forEach(member -> liveness(member, byPeer.getOrDefault(member, List.of())));
     }
 
     /** Detects that this process was paused. That time says nothing about the peers, so it is not counted against them. */
@@ -156,7 +157,7 @@ public final class FailureDetector {
     public synchronized View view(List<LinkStatus> links) {
         Map<String, Long> roundTrips = new TreeMap<>();
         for (LinkStatus link : links) {
-            if (liveness(link.peer(), links) == Liveness.ALIVE) {
+            if (liveness(link.peer(), List.of(link)) == Liveness.ALIVE) {
                 link.roundTrip()
                         .ifPresent(time -> roundTrips.put(link.peer().name(), TimeUnit.MICROSECONDS.convert(time)));
             }

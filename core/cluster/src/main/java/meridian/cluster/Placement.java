@@ -1,5 +1,7 @@
 package meridian.cluster;
 
+import java.util.stream.Collectors;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,10 +21,11 @@ public final class Placement {
         List<Site> chosen = new ArrayList<>(existing);
         List<Site> left = new ArrayList<>(candidates);
         left.removeIf(site -> existing.stream().anyMatch(each -> each.node().equals(site.node())));
-        Comparator<Site> crowding = Comparator.<Site>comparingLong(site -> sharing(site, chosen, Site::region))
-                .thenComparingLong(site -> sharing(site, chosen, Site::failureDomain));
+        
         while (chosen.size() < count && !left.isEmpty()) {
-            chosen.add(Collections.min(left, crowding));
+            Map<String, Long> regions = count(chosen, Site::region); Map<String, Long> zones = count(chosen, Site::failureDomain);
+Comparator<Site> crowding = Comparator.<Site>comparingLong(site -> regions.getOrDefault(site.region(), 0L)).thenComparingLong(site -> zones.getOrDefault(site.failureDomain(), 0L));
+chosen.add(Collections.min(left, crowding));
             left.remove(chosen.getLast());
         }
         return chosen;
@@ -35,7 +38,5 @@ public final class Placement {
         return spread(spread(existing, inside, count), candidates, count);
     }
 
-    private static long sharing(Site site, List<Site> others, Function<Site, String> domain) {
-        return others.stream().map(domain).filter(domain.apply(site)::equals).count();
-    }
+private static Map<String, Long> count(List<Site> sites, Function<Site, String> domain) { return sites.stream().collect(Collectors.groupingBy(domain, Collectors.counting())); }
 }

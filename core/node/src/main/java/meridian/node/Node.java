@@ -344,8 +344,10 @@ public final class Node implements AutoCloseable {
     /** @param known with the clock used for timestamps */
     private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
             throws InterruptedException {
-        StoreMachine machine = keep(
-                StoreMachine.open(folder.store(), config.store().storage().with(folder.encryption()), known.disk()));
+        StoreMachine machine = keep(StoreMachine.open(
+                folder.store(),
+                config.store().storage().with(folder.encryption()).sharing(),
+                known.disk()));
         RatisReplicator replicator = keep(RatisReplicator.open(
                 raftConfig(folder), transport, machine, known.clock(), known.ticker(), known.disk(), fatal));
         return keep(ReplicatedStore.open(

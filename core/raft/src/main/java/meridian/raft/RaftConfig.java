@@ -196,7 +196,7 @@ public record RaftConfig(
                                     "log-entries-kept",
                                     Kinds.COUNT,
                                     "2000",
-                                    "Entries retained before the store's flushed position, so that a briefly absent node needs no snapshot.")));
+                                    "Entries retained before the store's flushed position, so that a briefly absent node needs no snapshot. Beyond 16 MiB they are retained only for about a minute.")));
         }
     }
 }

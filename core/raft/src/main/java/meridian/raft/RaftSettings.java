@@ -90,8 +90,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
         // A dead member must not retain the log forever: it gets a snapshot if it returns too late.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(
-                properties, limits.logEntriesKept().max());
+
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         // The state machine fetches snapshots itself, as files (SnapshotFetch), when the leader says so.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);

@@ -194,8 +194,17 @@ public final class RatisReplicator implements Replicator {
         failover.start();
         failoverCheck.start();
         every(PERSIST_PERIOD, adapter::persistWhatIsNew);
+        LogRetention retention = new LogRetention(disk, config.groupFolder());
+        every(PERSIST_PERIOD, () -> purge(retention.expired(machine.durable().index())));
         every(MAINTENANCE_PERIOD, this::maintain);
         Tasks.startService("raft-join", this::join);
+    }
+
+    /** A member that is reading a snapshot needs the entries after it, or else it would have to begin again. */
+    private void purge(long index) {
+        if (index >= 0 && !serve.isServing()) {
+            division.getRaftLog().purge(index);
+        }
     }
 
     private void maintain() {
@@ -525,7 +534,11 @@ public final class RatisReplicator implements Replicator {
         @Override
         public void persisted() {
             // Not through a snapshot request: Ratis drops one for a position that is already durable.
-            division.getRaftLog().purge(machine.durable().index());
+            purge(Math.min(
+                    machine.durable().index(),
+                    division.getRaftLog().getNextIndex()
+                            - 1
+                            - config.limits().logEntriesKept().max()));
         }
 
         @Override

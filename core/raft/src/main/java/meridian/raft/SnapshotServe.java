@@ -101,6 +101,10 @@ final class SnapshotServe implements AutoCloseable {
         return new byte[0];
     }
 
+    boolean isServing() {
+        return !open.isEmpty();
+    }
+
     /** A reader that aborts never closes its snapshot, which stays on disk until this runs. */
     void closeUnused() {
         if (open.isEmpty()) {

@@ -47,7 +47,7 @@ final class AcceptorChanges {
     }
 
     CompletableFuture<Boolean> step(Catalogue catalogue) {
-        return census.take()
+        return census.take(number, changes.first().members())
                 .thenCompose(received -> catalogue
                         .space(number)
                         .map(space -> step(space, new SpaceHealth(catalogue, received)))

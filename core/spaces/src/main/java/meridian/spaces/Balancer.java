@@ -8,127 +8,154 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.store.shard.GroupReport;
 
 /**
- * Spreads the replicas and leaders of shards. A change must reduce the difference between two nodes by a margin, so the result does not
- * oscillate. Replicas stay in their region.
- *
- * @param overheadBytes what an empty replica counts
+ * Spreads the replicas and leaders of shards by their size and load, and moves replicas away from a disk that is nearly full. A change must
+ * reduce the difference between two nodes by a margin, so the result does not oscillate. Replicas stay in their region.
  */
-record Balancer(Placer placer, SpaceHealth health, long overheadBytes, int replicasMax) {
-    /** Differences below this fraction of a node's load are left alone. */
+record Balancer(Placer placer, SpaceHealth health, ShardLoads loads, SpacesConfig config) {
+    /** Differences below this fraction of a node's weight are left alone. */
     private static final int TOLERANCE = 20;
 
-    /** @param voting the current voters of the groups that have a leader */
-    Catalogue spreadReplicas(Catalogue catalogue, Map<Integer, Set<NodeId>> voting) {
-        List<Group> groups = catalogue.assigned().stream()
-                .filter(group -> !group.isSplitting())
-                .toList();
-        Map<Integer, Long> weights = new HashMap<>();
-        Map<NodeId, Long> loads = new HashMap<>();
-        // A node's load is unknown while one of its shards has not counted its keys.
+    /** An empty replica weighs this fraction of the split size. */
+    private static final int OVERHEAD = 128;
+
+    /** Each level of load weighs this fraction of the split size. */
+    private static final int LEVEL = 16;
+
+    private long bytes(Group group) {
+        return health.size(group.number()).orElse(0);
+    }
+
+    private long weight(Group group) {
+        return config.splitSize() / OVERHEAD + bytes(group) + loads.level(group) * (config.splitSize() / LEVEL);
+    }
+
+    /**
+     * @param voting the current voters of the groups that have a leader
+     * @param examined the numbers of the groups that may be changed
+     */
+    Catalogue spreadReplicas(Catalogue catalogue, Map<Integer, Set<NodeId>> voting, Set<Integer> examined) {
+        Map<NodeId, Long> weights = new HashMap<>();
         Set<NodeId> busy = placer.receiving(catalogue, voting);
-        for (Group group : groups) {
-            OptionalLong size = health.size(group.number());
-            weights.put(group.number(), overheadBytes + size.orElse(0));
-            group.voters().forEach(node -> loads.merge(node, overheadBytes + size.orElse(0), Long::sum));
-            busy.addAll(size.isEmpty() ? group.voters() : Set.of());
+        for (Group group : catalogue.assigned()) {
+            if (!group.isRetiring()) {
+                long weight = weight(group);
+                group.voters().forEach(node -> weights.merge(node, weight, Long::sum));
+                // A node's weight is unknown while one of its shards has not counted its keys.
+                busy.addAll(health.size(group.number()).isEmpty() ? group.voters() : Set.of());
+            }
         }
-        Comparator<Site> byLoad = Comparator.<Site>comparingLong(site -> loads.getOrDefault(site.node(), 0L))
-                .thenComparing(Site::node);
         List<Site> sites = placer.sites().stream()
                 .filter(site -> placer.alive().contains(site.node()))
-                .sorted(byLoad)
+                .sorted(Comparator.<Site, Boolean>comparing(
+                                site -> health.disk(site.node()).isNearlyFull())
+                        .thenComparingLong(site -> weights.getOrDefault(site.node(), 0L))
+                        .thenComparing(Site::node))
                 .toList();
-        List<Group> movable = groups.stream()
-                .filter(group -> catalogue.isSettled(group)
-                        && group.voters().equals(voting.get(group.number()))
-                        && placer.alive().containsAll(group.voters()))
-                .sorted(Comparator.comparingLong(group -> -weights.getOrDefault(group.number(), 0L)))
-                .collect(Collectors.toCollection(ArrayList::new));
-        Catalogue next = catalogue;
+        Map<NodeId, List<Group>> movable = movable(catalogue, voting, examined);
+        Map<NodeId, Integer> replicas = catalogue.replicasByNode();
+        Map<Integer, Group> moved = new TreeMap<>();
         for (Site to : sites) {
             for (Site from : sites.reversed()) {
                 if (busy.contains(to.node())
                         || busy.contains(from.node())
-                        || !from.region().equals(to.region())) {
+                        || !from.region().equals(to.region())
+                        || replicas.getOrDefault(to.node(), 0) >= config.replicasMax()) {
                     continue;
                 }
-                long load = loads.getOrDefault(from.node(), 0L);
-                long difference = load - loads.getOrDefault(to.node(), 0L);
-                Optional<Group> moved = movable.stream()
-                        .filter(group -> isWorthMoving(weights.getOrDefault(group.number(), 0L), load, difference))
+                movable.getOrDefault(from.node(), List.of()).stream()
+                        .filter(group -> !moved.containsKey(group.number())
+                                && isWorthMoving(group, from.node(), to.node(), weights))
                         .flatMap(group -> move(catalogue, group, from.node(), to.node()).stream())
-                        .findFirst();
-                if (moved.isPresent()) {
-                    next = next.with(moved.get());
-                    movable.removeIf(group -> group.number() == moved.get().number());
-                    busy.addAll(List.of(from.node(), to.node()));
-                }
+                        .findFirst()
+                        .ifPresent(group -> {
+                            moved.put(group.number(), group);
+                            busy.addAll(List.of(from.node(), to.node()));
+                        });
             }
         }
-        return next;
+        return catalogue.with(moved.values());
     }
 
-    private static boolean isWorthMoving(long weight, long load, long difference) {
-        return difference > weight + Math.max(weight / 4, load / TOLERANCE);
+    /** Returns the shards that can leave each node, the heaviest first. */
+    private Map<NodeId, List<Group>> movable(
+            Catalogue catalogue, Map<Integer, Set<NodeId>> voting, Set<Integer> examined) {
+        Map<NodeId, List<Group>> movable = new HashMap<>();
+        catalogue.assigned().stream()
+                .filter(group -> examined.contains(group.number())
+                        && catalogue.isSettled(group)
+                        && group.voters().equals(voting.get(group.number()))
+                        && placer.alive().containsAll(group.voters()))
+                .sorted(Comparator.comparingLong(this::weight).reversed())
+                .forEach(group -> group.voters()
+                        .forEach(node -> movable.computeIfAbsent(node, _ -> new ArrayList<>())
+                                .add(group)));
+        return movable;
+    }
+
+    private boolean isWorthMoving(Group group, NodeId from, NodeId to, Map<NodeId, Long> weights) {
+        long weight = weight(group);
+        long source = weights.getOrDefault(from, 0L);
+        boolean evensOut = source - weights.getOrDefault(to, 0L) > weight + Math.max(weight / 4, source / TOLERANCE);
+        return (evensOut || health.disk(from).isNearlyFull()) && health.disk(to).hasRoomFor(bytes(group));
     }
 
     private Optional<Group> move(Catalogue catalogue, Group group, NodeId from, NodeId to) {
         Set<NodeId> voters = new TreeSet<>(group.voters());
         boolean allowed = voters.remove(from)
                 && voters.add(to)
-                && placer.keeps(catalogue.spaceOf(group).placement(group.home()), voters)
-                && catalogue.replicasOn(to) < replicasMax;
+                && placer.keeps(catalogue.spaceOf(group).placement(group.home()), voters);
         return allowed ? Optional.of(group.withVoters(voters)) : Optional.empty();
     }
 
-    Catalogue spreadLeaders(Catalogue catalogue) {
+    Catalogue spreadLeaders(Catalogue catalogue, Set<Integer> examined) {
         Map<NodeId, Integer> led = new HashMap<>();
         Map<Group, NodeId> leaders = new LinkedHashMap<>();
         for (Group group : catalogue.assigned()) {
-            List<NodeId> eligible = eligible(catalogue, group);
-            Stream.of(
-                            group.nodes().leader().stream(),
-                            health.leader(group.number()).map(GroupReport::node).stream(),
-                            eligible.stream())
-                    .flatMap(nodes -> nodes)
-                    .filter(eligible::contains)
-                    .findFirst()
-                    .ifPresent(leader -> {
-                        leaders.put(group, leader);
-                        led.merge(leader, 1, Integer::sum);
-                    });
+            boolean changes = examined.contains(group.number());
+            Optional<NodeId> leader = changes
+                    ? currentLeader(group, eligible(catalogue, group))
+                    : group.nodes().leader();
+            leader.ifPresent(node -> led.merge(node, leaderWeight(group), Integer::sum));
+            leader.filter(_ -> changes).ifPresent(node -> leaders.put(group, node));
         }
-        Catalogue next = catalogue;
-        for (Map.Entry<Group, NodeId> entry : leaders.entrySet()) {
-            Group group = entry.getKey();
-            NodeId leader = entry.getValue();
+        List<Group> changed = new ArrayList<>();
+        leaders.forEach((group, current) -> {
             NodeId least = Collections.min(
                     eligible(catalogue, group), Comparator.comparingInt(node -> led.getOrDefault(node, 0)));
-            if (led.getOrDefault(leader, 0) - led.getOrDefault(least, 0) > 1) {
-                led.merge(leader, -1, Integer::sum);
-                led.merge(least, 1, Integer::sum);
-                leader = least;
-            }
+            int weight = leaderWeight(group);
+            NodeId leader = led.getOrDefault(current, 0) - led.getOrDefault(least, 0) > weight ? least : current;
+            led.merge(current, -weight, Integer::sum);
+            led.merge(leader, weight, Integer::sum);
             if (!group.nodes().leader().equals(Optional.of(leader))) {
-                next = next.with(group.with(
+                changed.add(group.with(
                         new Group.Assignment(group.voters(), group.nodes().leaving(), Optional.of(leader))));
             }
-        }
-        return next;
+        });
+        return catalogue.with(changed);
+    }
+
+    private int leaderWeight(Group group) {
+        return 1 + loads.level(group);
+    }
+
+    private Optional<NodeId> currentLeader(Group group, List<NodeId> eligible) {
+        return group.nodes()
+                .leader()
+                .filter(eligible::contains)
+                .or(() -> health.leader(group.number()).map(GroupReport::node).filter(eligible::contains))
+                .or(() -> eligible.stream().findFirst());
     }
 
     private List<NodeId> eligible(Catalogue catalogue, Group group) {
-        return group.isSplitting() || !group.founders().isEmpty()
+        return group.isRetiring() || !group.founders().isEmpty()
                 ? List.of()
                 : group.voters().stream()
                         .filter(node -> placer.alive().contains(node)

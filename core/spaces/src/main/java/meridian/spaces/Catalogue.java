@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +19,7 @@ import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.raft.Member;
+import meridian.store.log.StoreCodec;
 import meridian.store.shard.Layout;
 
 /**
@@ -36,7 +38,6 @@ record Catalogue(
         List<Space> spaces,
         List<Deletion> deletions,
         SortedMap<Integer, Group> groups) {
-    private static final int FORMAT = 1;
 
     /**
      * A node that has not seen a deletion keeps serving the space, and a partitioned region may hold its majority. The
@@ -73,20 +74,39 @@ record Catalogue(
                 .toList();
     }
 
-    /** Whether it has started, and takes part in no split or move. */
+    /** Whether it has started, and takes part in no split, merge or move. */
     boolean isSettled(Group group) {
         return group.founders().isEmpty()
-                && !group.isSplitting()
-                && !groups.containsKey(group.parent())
+                && !group.isRetiring()
+                && !hasParents(group)
                 && group.nodes().leaving().isEmpty();
     }
 
-    /** Without the parents of splits. */
+    /** Returns whether the shards that it replaces have not been retired yet. They are retired together. */
+    boolean hasParents(Group group) {
+        return !group.parents().isEmpty() && groups.containsKey(group.parents().getFirst());
+    }
+
+    /** Returns the number of a retiring shard, and in a merge also that of its neighbour. */
+    List<Integer> retiringWith(Group parent) {
+        return group(parent.children().getFirst()).orElseThrow().parents();
+    }
+
+    /** Counts the replicas, without those of retiring shards. */
+    Map<NodeId, Integer> replicasByNode() {
+        List<NodeId> everywhere = sites.stream().map(Site::node).toList();
+        Map<NodeId, Integer> replicas = new HashMap<>();
+        for (Group group : groups.values()) {
+            if (!group.isRetiring()) {
+                (group.number() == group.space() ? everywhere : group.voters())
+                        .forEach(node -> replicas.merge(node, 1, Integer::sum));
+            }
+        }
+        return replicas;
+    }
+
     long replicasOn(NodeId node) {
-        return groups.values().stream()
-                .filter(group -> !group.isSplitting()
-                        && (group.number() == group.space() || group.voters().contains(node)))
-                .count();
+        return replicasByNode().getOrDefault(node, 0);
     }
 
     Optional<Space> space(String name) {
@@ -140,14 +160,22 @@ record Catalogue(
     }
 
     private static Group onlyGroup(Space space, Set<NodeId> voters) {
-        return new Group(space.number(), space.number(), KeyRange.ALL, space.home(), 0, space.founders())
+        return new Group(space.number(), space.number(), KeyRange.ALL, space.home(), space.founders())
                 .with(new Group.Assignment(voters));
     }
 
     Catalogue with(Group group) {
+        return with(List.of(group));
+    }
+
+    /** Adds or replaces groups. This copies the map of all groups, so a caller collects its changes first. */
+    Catalogue with(Collection<Group> changed) {
+        if (changed.isEmpty()) {
+            return this;
+        }
         SortedMap<Integer, Group> next = new TreeMap<>(groups);
-        next.put(group.number(), group);
-        return new Catalogue(home, Math.max(lastNumber, group.number()), sites, spaces, deletions, next);
+        changed.forEach(group -> next.put(group.number(), group));
+        return new Catalogue(home, Math.max(lastNumber, next.lastKey()), sites, spaces, deletions, next);
     }
 
     Catalogue without(Predicate<Group> retired) {
@@ -157,22 +185,26 @@ record Catalogue(
     }
 
     /** Lists the children. They start on the parent's nodes, once it is sealed. */
-    Catalogue splitting(Group parent, Bytes key, List<Member> founders) {
-        return with(parent.withChildren(List.of(lastNumber + 1, lastNumber + 2)))
-                .with(new Group(
+    Catalogue splitting(Group parent, Bytes key, boolean pinned, List<Member> founders) {
+        List<Integer> parents = List.of(parent.number());
+        return with(List.of(
+                parent.withChildren(List.of(lastNumber + 1, lastNumber + 2)),
+                parent.child(lastNumber + 1, new KeyRange(parent.range().start(), key), parents, founders),
+                parent.child(lastNumber + 2, new KeyRange(key, parent.range().end()), parents, founders)
+                        .withPin(pinned)));
+    }
+
+    /** Lists the child of two neighbours that are on the same nodes. It starts there once both are sealed. */
+    Catalogue merging(Group lower, Group upper, List<Member> founders) {
+        List<Integer> children = List.of(lastNumber + 1);
+        return with(List.of(
+                lower.withChildren(children),
+                upper.withChildren(children),
+                lower.child(
                         lastNumber + 1,
-                        parent.space(),
-                        new KeyRange(parent.range().start(), key),
-                        parent.home(),
-                        parent.number(),
-                        founders))
-                .with(new Group(
-                        lastNumber + 2,
-                        parent.space(),
-                        new KeyRange(key, parent.range().end()),
-                        parent.home(),
-                        parent.number(),
-                        founders));
+                        new KeyRange(lower.range().start(), upper.range().end()),
+                        List.of(lower.number(), upper.number()),
+                        founders)));
     }
 
     private List<Space> others(Space space) {
@@ -221,42 +253,21 @@ record Catalogue(
     }
 
     Catalogue withVoters(int number, Set<NodeId> nodes) {
-        Group group = group(number).orElseThrow();
-        return with(spaceOf(group).isEverywhere() ? group.with(new Group.Assignment(nodes)) : group.withVoters(nodes));
+        return with(group(number).orElseThrow().withVoters(nodes));
     }
 
+    /** Returns all rows as one value, for a backup. */
     Bytes encode() {
-        ByteWriter out =
-                new ByteWriter(1 << 10).u8(FORMAT).text(home).varint(lastNumber).varint(sites.size());
-        sites.forEach(site -> out.text(site.node().name()).text(site.region()).text(site.zone()));
-        out.list(spaces, space -> space.write(out));
-        out.list(
-                deletions,
-                each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));
-        out.list(groups.values(), group -> group.write(out));
-        return Bytes.wrap(out.toArray());
+        ByteWriter out = new ByteWriter(1 << 10);
+        return out.list(
+                        CatalogueFormat.rows(this).entrySet(),
+                        row -> out.bytes(row.getKey()).bytes(row.getValue()))
+                .toBytes();
     }
 
     static Catalogue decode(Bytes bytes) {
-        if (bytes.isEmpty()) {
-            return new Catalogue("", 0, List.of());
-        }
-        ByteReader in = new ByteReader(bytes.array());
-        if (in.u8() != FORMAT) {
-            throw new ByteReader.Malformed("a catalogue of an unknown format");
-        }
-        String home = in.text();
-        int lastNumber = in.number();
-        List<Site> sites = in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text()));
-        List<Space> spaces = in.list(() -> Space.read(in));
-        List<Deletion> deletions = in.list(() -> deletion(in));
-        SortedMap<Integer, Group> groups = new TreeMap<>();
-        in.list(() -> Group.read(in)).forEach(group -> groups.put(group.number(), group));
-        return new Catalogue(home, lastNumber, sites, spaces, deletions, groups);
-    }
-
-    private static Deletion deletion(ByteReader in) {
-        return new Deletion(in.number(), in.text(), in.list(() -> new NodeId(in.text())));
+        return CatalogueFormat.read(
+                bytes.isEmpty() ? new TreeMap<>() : StoreCodec.readRows(new ByteReader(bytes.array())));
     }
 
     List<Space> ofClients() {
@@ -266,7 +277,7 @@ record Catalogue(
     /** What routing needs. */
     Layout layout() {
         List<NodeId> everywhere = sites.stream().map(Site::node).toList();
-        Layout.Group first = new Layout.Group(0, KeyRange.ALL, everywhere, false, List.of());
+        Layout.Group first = new Layout.Group(0, KeyRange.ALL, everywhere, false, List.of(), List.of());
         Map<Integer, Layout.Group> all = new HashMap<>(Map.of(0, first));
         // Children have greater numbers than their parent.
         groups.reversed()
@@ -283,7 +294,8 @@ record Catalogue(
                                                 .orElseThrow()
                                                 .founders()
                                                 .isEmpty()),
-                                group.children().stream().map(all::get).toList())));
+                                group.children().stream().map(all::get).toList(),
+                                group.parents())));
         Map<String, Layout.Keyspace> keyspaces = new HashMap<>();
         keyspaces.put(
                 Spaces.DEFAULT,
@@ -292,7 +304,7 @@ record Catalogue(
         for (Space space : spaces) {
             NavigableMap<Bytes, Layout.Group> own = new TreeMap<>();
             groupsOf(space).stream()
-                    .filter(group -> !groups.containsKey(group.parent()))
+                    .filter(group -> !hasParents(group))
                     .forEach(group -> own.put(group.range().start(), all.get(group.number())));
             if (space.paxos().isEmpty()) {
                 keyspaces.put(

@@ -3,13 +3,12 @@ package meridian.spaces;
 import static meridian.component.api.Declaration.require;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
@@ -25,13 +24,14 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Member;
 import meridian.store.Reply;
 import meridian.store.SystemKeys;
+import meridian.store.apply.CatalogueRows;
 
 /** Validates requests against the latest catalogue, and writes the next one by compare-and-set. */
 record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private static final int ATTEMPTS_MAX = 10;
-    private static final int GROUPS_MAX = 512;
+    private static final int SPLIT_KEYS_MAX = 1000;
 
-    /** The catalogue has each twice, and a change carries two catalogues. */
+    /** Every node has all split keys in memory. */
     private static final int SPLIT_KEY_BYTES_MAX = 512;
 
     CompletableFuture<Reply<Boolean>> announce(Site site) {
@@ -47,14 +47,16 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                         Catalogue next = catalogue.with(space);
                         for (KeyRange range : ranges(request)) {
                             next = next.with(newGroup(
-                                    next.lastNumber() + 1,
-                                    space,
-                                    range,
-                                    space.home(),
-                                    new SpaceHealth(next, received)));
+                                            next.lastNumber() + 1,
+                                            space,
+                                            range,
+                                            space.home(),
+                                            new SpaceHealth(next, received))
+                                    .withPin(!range.start().isEmpty()));
                         }
                         // A component must be able to start.
-                        overLimit(next, 0, space.isInternal() ? List.of() : first.nodes())
+                        new SpaceLimits(config, next)
+                                .exceeded(0, space.isInternal() ? List.of() : first.nodes())
                                 .ifPresent(reason -> require(false, reason));
                         return next;
                     }
@@ -69,7 +71,9 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
 
     private static List<KeyRange> ranges(CreateSpaceRequest request) {
         require(request.getSharded() || request.getSplitKeysCount() == 0, "only a sharded space has split keys");
-        require(request.getSplitKeysCount() < GROUPS_MAX, "a cluster has at most " + GROUPS_MAX + " groups");
+        require(
+                request.getSplitKeysCount() <= SPLIT_KEYS_MAX,
+                "a new space has at most " + SPLIT_KEYS_MAX + " split keys");
         List<KeyRange> ranges = new ArrayList<>(List.of(KeyRange.ALL));
         request.getSplitKeysList().stream()
                 .map(key -> Bytes.wrap(key.toByteArray()))
@@ -91,27 +95,28 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     private Group newGroup(int number, Space space, KeyRange range, String home, SpaceHealth survey) {
-        return new Group(number, space.number(), range, home, 0, members(voters(space.placement(home), survey)));
+        return new Group(
+                number,
+                space.number(),
+                range,
+                home,
+                Group.founders(first.members(), voters(space.placement(home), survey)));
     }
 
-    private List<Member> members(Collection<NodeId> voters) {
-        return first.members().stream()
-                .filter(each -> voters.contains(each.node()))
-                .map(Member::withVote)
-                .toList();
+    CompletableFuture<Reply<Boolean>> unsplit(String name, Bytes key) {
+        return change(
+                catalogue -> {
+                    Group shard = shardOf(name, key, catalogue);
+                    require(
+                            !key.isEmpty() && shard.range().start().equals(key),
+                            "no shard starts at this key: see meridian space show " + name);
+                    return catalogue.with(shard.withPin(false));
+                },
+                ATTEMPTS_MAX);
     }
 
-    private Optional<String> overLimit(Catalogue catalogue, int more, Collection<NodeId> nodes) {
-        return catalogue.groups().size() + more > GROUPS_MAX
-                ? Optional.of("a cluster has at most " + GROUPS_MAX + " groups")
-                : nodes.stream()
-                        .filter(node -> catalogue.replicasOn(node) + more > config.replicasMax())
-                        .findFirst()
-                        .map(node ->
-                                node + " would exceed spaces.replicas-max (" + config.replicasMax() + "): add nodes");
-    }
-
-    CompletableFuture<Reply<Boolean>> split(String name, Bytes key, Map<NodeId, NodeState> received) {
+    /** @param pinned whether a user has chosen the key */
+    CompletableFuture<Reply<Boolean>> split(String name, Bytes key, boolean pinned, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {
                     Group parent = shardOf(name, key, catalogue);
@@ -119,20 +124,18 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                     require(!parent.range().start().equals(key), "a shard already starts at this key");
                     splitObstacle(parent, new SpaceHealth(catalogue, received))
                             .ifPresent(reason -> require(false, reason));
-                    return catalogue.splitting(parent, key, members(parent.voters()));
+                    return catalogue.splitting(parent, key, pinned, Group.founders(first.members(), parent.voters()));
                 },
                 ATTEMPTS_MAX);
     }
 
     Optional<String> splitObstacle(Group shard, SpaceHealth survey) {
         if (!survey.catalogue().isSettled(shard)) {
-            return Optional.of("shard " + shard.number() + " is still starting, splitting or moving");
+            return Optional.of("shard " + shard.number() + " is still starting, splitting, merging or moving");
         }
-        return shard.voters().stream()
-                .filter(node -> survey.progress(shard.number(), node).isEmpty())
-                .findFirst()
+        return survey.missingReplica(shard.number(), shard.voters())
                 .map(node -> "the replica of shard " + shard.number() + " on " + node + " is not ready")
-                .or(() -> overLimit(survey.catalogue(), 1, shard.voters()));
+                .or(() -> new SpaceLimits(config, survey.catalogue()).exceeded(1, shard.voters()));
     }
 
     private static Group shardOf(String name, Bytes key, Catalogue catalogue) {
@@ -141,7 +144,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                         && find(name, catalogue).replication().sharded(),
                 "space " + name + " is not sharded");
         return catalogue.groupsOf(find(name, catalogue)).stream()
-                .filter(group -> !group.isSplitting() && group.range().contains(key))
+                .filter(group -> !group.isRetiring() && group.range().contains(key))
                 .findFirst()
                 .orElseThrow();
     }
@@ -217,7 +220,12 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                             String region =
                                     space.placement(group.home()).lack(sites).isEmpty() ? group.home() : space.home();
                             next = next.with(newGroup(
-                                    group.number(), space, group.range(), region, new SpaceHealth(next, received)));
+                                            group.number(),
+                                            space,
+                                            group.range(),
+                                            region,
+                                            new SpaceHealth(next, received))
+                                    .withPin(group.pinned()));
                         }
                     }
                     return next;
@@ -300,14 +308,14 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     /** Chooses voters among the responsive nodes, and prefers those near the home region. */
     private List<NodeId> voters(VoterPlacement placement, SpaceHealth survey) {
         List<Member> members = first.members();
-        Map<NodeId, Long> replicas = new HashMap<>();
+        Map<NodeId, Integer> replicas = survey.catalogue().replicasByNode();
         Map<String, Double> distances = survey.roundTripMillis(placement.home());
         List<Site> sites = first.stayingSites(survey.catalogue()).stream()
                 .filter(site -> survey.received().containsKey(site.node()))
                 .sorted(Comparator.<Site>comparingDouble(
                                 site -> distances.getOrDefault(site.region(), Double.MAX_VALUE))
-                        .thenComparingLong(
-                                site -> replicas.computeIfAbsent(site.node(), survey.catalogue()::replicasOn))
+                        .thenComparing(site -> !survey.disk(site.node()).hasRoomFor(0))
+                        .thenComparingInt(site -> replicas.getOrDefault(site.node(), 0))
                         .thenComparing(Site::node))
                 .toList();
         List<NodeId> silent = members.stream()
@@ -365,18 +373,15 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 : catalogue.with(group.withHome(region));
     }
 
-    /** Changes a space's home region. All voting members vote in the default space, so only its leader moves. */
+    /** Changes a space's home region. The default space gets a voter and its leader there. */
     CompletableFuture<Reply<Boolean>> setHome(String name, String region, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {
                     if (name.equals(Spaces.DEFAULT)) {
                         require(
                                 region.isEmpty()
-                                        || first.members().stream()
-                                                .anyMatch(each -> !each.learner()
-                                                        && catalogue
-                                                                .region(each.node())
-                                                                .equals(region)),
+                                        || first.eligibleSites(catalogue).stream()
+                                                .anyMatch(site -> site.region().equals(region)),
                                 name + " has no voter in " + region);
                         return catalogue.withHome(region);
                     }
@@ -430,14 +435,24 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     private CompletableFuture<Reply<Boolean>> attempt(UnaryOperator<Catalogue> change) {
-        Bytes before = first.control().catalogue();
+        CatalogueRows before = first.control().catalogue();
+        Catalogue current = CatalogueFormat.read(before.rows());
         try {
-            return first.control()
-                    .changeCatalogue(
-                            before, change.apply(Catalogue.decode(before)).encode());
+            return write(
+                    before.version(),
+                    CatalogueFormat.steps(
+                            before.changesTo(CatalogueFormat.rows(change.apply(current))), current.lastNumber()));
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(
                     Reply.notApplied(Outcome.Refusal.INVALID, String.valueOf(e.getMessage())));
         }
+    }
+
+    private CompletableFuture<Reply<Boolean>> write(long version, List<SortedMap<Bytes, Bytes>> steps) {
+        return first.control()
+                .changeCatalogue(version, steps.getFirst())
+                .thenCompose(reply -> steps.size() > 1 && reply instanceof Reply.Done<Boolean> done && done.value()
+                        ? write(version + 1, steps.subList(1, steps.size()))
+                        : CompletableFuture.completedFuture(reply));
     }
 }

@@ -1,5 +1,6 @@
 package meridian.spaces;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,8 +18,9 @@ import meridian.raft.Member;
  * The catalogue entry of a replication group: a shard, or a whole space.
  *
  * @param range never changes
- * @param parent the shard that it was split from; 0 for none
- * @param children the shards that replace it, while it is being split
+ * @param pinned whether a user has chosen its first key, so that it is not merged with the shard before it
+ * @param parents the shard that it was split from, or the two that it was merged from, in key order
+ * @param children the shards that replace it, while it is being split or merged
  * @param founders its initial members. Unless its space is everywhere, they are dropped once all voters have their replicas
  */
 record Group(
@@ -26,7 +28,8 @@ record Group(
         int space,
         KeyRange range,
         String home,
-        int parent,
+        boolean pinned,
+        List<Integer> parents,
         List<Integer> children,
         List<Member> founders,
         Assignment nodes) {
@@ -50,39 +53,83 @@ record Group(
         }
     }
 
-    /** Creates the entry of a new group, which has no children. */
-    Group(int number, int space, KeyRange range, String home, int parent, List<Member> founders) {
-        this(number, space, range, home, parent, List.of(), founders, new Assignment(Member.voters(founders)));
+    /** Creates the entry of a new group, which has neither parents nor children. */
+    Group(int number, int space, KeyRange range, String home, List<Member> founders) {
+        this(
+                number,
+                space,
+                range,
+                home,
+                false,
+                List.of(),
+                List.of(),
+                founders,
+                new Assignment(Member.voters(founders)));
+    }
+
+    /** Returns those of the cluster's members that are to start a group. */
+    static List<Member> founders(List<Member> members, Collection<NodeId> voters) {
+        return members.stream()
+                .filter(each -> voters.contains(each.node()))
+                .map(Member::withVote)
+                .toList();
+    }
+
+    /** Creates the entry of a shard that takes over keys of this one. */
+    Group child(int childNumber, KeyRange keys, List<Integer> allParents, List<Member> members) {
+        return new Group(
+                childNumber,
+                space,
+                keys,
+                home,
+                pinned,
+                allParents,
+                List.of(),
+                members,
+                new Assignment(Member.voters(members)));
+    }
+
+    Group withPin(boolean pin) {
+        return new Group(number, space, range, home, pin, parents, children, founders, nodes);
+    }
+
+    boolean isMerged() {
+        return parents.size() > 1;
     }
 
     Set<NodeId> voters() {
         return nodes.voters;
     }
 
-    boolean isSplitting() {
+    /** Returns whether a split or a merge is replacing it. */
+    boolean isRetiring() {
         return !children.isEmpty();
     }
 
     Group with(Assignment next) {
-        return new Group(number, space, range, home, parent, children, founders, next);
+        return new Group(number, space, range, home, pinned, parents, children, founders, next);
     }
 
     Group withVoters(Set<NodeId> voters) {
+        if (number == space) {
+            // A former voter of a space that is everywhere keeps its replica.
+            return with(new Assignment(voters));
+        }
         Set<NodeId> leaving = new TreeSet<>(nodes.all());
         leaving.removeAll(voters);
         return with(new Assignment(voters, leaving, nodes.leader.filter(voters::contains)));
     }
 
     Group withHome(String region) {
-        return new Group(number, space, range, region, parent, children, founders, nodes);
+        return new Group(number, space, range, region, pinned, parents, children, founders, nodes);
     }
 
     Group withChildren(List<Integer> next) {
-        return new Group(number, space, range, home, parent, next, founders, nodes);
+        return new Group(number, space, range, home, pinned, parents, next, founders, nodes);
     }
 
     Group started() {
-        return new Group(number, space, range, home, parent, children, List.of(), nodes);
+        return new Group(number, space, range, home, pinned, parents, children, List.of(), nodes);
     }
 
     void write(ByteWriter out) {
@@ -92,7 +139,8 @@ record Group(
                 .bytes(range.start())
                 .bytes(range.end())
                 .text(home)
-                .varint(parent)
+                .bool(pinned)
+                .list(parents, parent -> out.varint(parent))
                 .list(children, child -> out.varint(child))
                 .list(founders, each -> each.write(out))
                 .list(nodes.voters, node)
@@ -107,7 +155,8 @@ record Group(
                 in.number(),
                 new KeyRange(in.bytes(), in.bytes()),
                 in.text(),
-                in.number(),
+                in.bool(),
+                in.list(in::number),
                 in.list(in::number),
                 in.list(() -> Member.read(in)),
                 new Assignment(nodes.get(), nodes.get(), nodes.get().stream().findFirst()));

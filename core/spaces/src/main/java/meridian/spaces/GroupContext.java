@@ -13,7 +13,13 @@ import meridian.store.shard.Router;
  * @param executor for work that may block, as calls of Ratis do
  */
 record GroupContext(
-        SystemGroup first, SpacesConfig config, Census census, Router router, Executor executor, Ticker ticker) {
+        SystemGroup first,
+        SpacesConfig config,
+        Census census,
+        Reports reports,
+        Router router,
+        Executor executor,
+        Ticker ticker) {
     CatalogueChanges changes() {
         return new CatalogueChanges(first, config);
     }

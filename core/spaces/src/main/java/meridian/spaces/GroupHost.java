@@ -14,6 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
@@ -42,7 +43,6 @@ final class GroupHost {
     /** How long it steps at the shorter interval after the catalogue has changed. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
-    private static final Duration CENSUS_INTERVAL = Duration.ofSeconds(2);
     private static final Duration OPENING_MAX = Duration.ofSeconds(3);
 
     final ServedStores stores = new ServedStores();
@@ -62,10 +62,10 @@ final class GroupHost {
     private final Set<Integer> deleted = new HashSet<>();
     private final Reconciliation system;
     private CompletableFuture<?> announcement = DONE;
-    private CompletableFuture<?> census = DONE;
-    private long censusAt;
+    private long reportedAt;
+    private Map<NodeId, NodeState> routedBy = Map.of();
+    private Map<Integer, GroupReport> leaders = Map.of();
     private volatile long changedAt;
-    private volatile Map<NodeId, NodeState> received = Map.of();
 
     /** @param wake requests a step soon; does not block */
     GroupHost(GroupContext context, Replicas replicas, Site site, Runnable wake) {
@@ -75,6 +75,7 @@ final class GroupHost {
         this.site = site;
         this.wake = wake;
         this.changedAt = context.ticker().nanos();
+        this.reportedAt = changedAt;
         this.system = new Reconciliation(0, new RaftSpace(0, Optional.empty(), context));
         ready.put(0, system.group);
         first.control().onCatalogueChange(() -> {
@@ -88,7 +89,7 @@ final class GroupHost {
         Catalogue catalogue = first.catalogue();
         for (Group group : catalogue.groups().values()) {
             if (replicas.hasData(catalogue.spaceOf(group), group)) {
-                Hosted each = new Hosted(catalogue.spaceOf(group), group, Optional.empty());
+                Hosted each = new Hosted(catalogue.spaceOf(group), group, List.of());
                 hosted.put(group.number(), each);
                 try {
                     each.opening.result().get();
@@ -113,10 +114,11 @@ final class GroupHost {
         return space(number).map(open -> open instanceof RaftSpace raft ? raft.control() : null);
     }
 
-    Map<Integer, NodeState.Progress> progress() {
+    Map<Integer, NodeState.Progress> progress(Predicate<Integer> wanted) {
         Map<Integer, NodeState.Progress> all = new HashMap<>();
         // Atomic with the removal that precedes closing.
-        ready.keySet()
+        ready.keySet().stream()
+                .filter(wanted)
                 .forEach(number -> ready.computeIfPresent(number, (_, open) -> {
                     all.put(number, open.progress());
                     return open;
@@ -124,9 +126,9 @@ final class GroupHost {
         return all;
     }
 
-    /** Returns the nodes' last reports. They are collected only while there are groups that not all nodes have. */
+    /** Returns the nodes' last reports. They cover only the groups that not all nodes have. */
     SpaceHealth health() {
-        return new SpaceHealth(first.catalogue(), received);
+        return new SpaceHealth(first.catalogue(), context.reports().received());
     }
 
     /** Returns why the last reconciliation of a group has failed. */
@@ -148,7 +150,11 @@ final class GroupHost {
                 stores.offer(
                         space,
                         first,
-                        () -> new RoutedStore(context.router(), keyspace, first.limits(space), first.accessTo(space)));
+                        () -> new RoutedStore(
+                                context.router(),
+                                keyspace,
+                                first.limits(space, context.config()),
+                                first.accessTo(space)));
             }
         }
         deleteRetired(catalogue);
@@ -157,9 +163,11 @@ final class GroupHost {
                     ? context.changes().release(deleted)
                     : context.changes().announce(site);
         }
-        takeCensus(catalogue);
-        boolean frequent = catalogue.hasSeveralRegions()
-                || context.ticker().since(changedAt).compareTo(SETTLING) < 0;
+        boolean settling = context.ticker().since(changedAt).compareTo(SETTLING) < 0;
+        if (settling || context.ticker().since(reportedAt).compareTo(STEP) >= 0) {
+            report(catalogue);
+        }
+        boolean frequent = settling || catalogue.hasSeveralRegions();
         return frequent ? Collections.min(List.of(context.config().refresh(), STEP)) : STEP;
     }
 
@@ -175,12 +183,14 @@ final class GroupHost {
             return;
         }
         // An initial member that has lost its replica of the parent gets it again from the parent's group.
-        Optional<StoreMachine> parent = group(group.parent())
+        List<StoreMachine> parents = group.parents().stream()
+                .flatMap(parent -> group(parent).stream())
                 .map(GroupControl::machine)
-                .filter(machine -> machine.shard().sealed());
-        if (group.parent() == 0 || parent.isPresent() || !replicas.founds(group)) {
+                .filter(machine -> machine.shard().sealed())
+                .toList();
+        if (parents.size() == group.parents().size() || !replicas.founds(group)) {
             absent.remove(number);
-            hosted.put(number, new Hosted(space, group, parent));
+            hosted.put(number, new Hosted(space, group, parents));
         }
     }
 
@@ -195,41 +205,25 @@ final class GroupHost {
         }
     }
 
-    private void takeCensus(Catalogue catalogue) {
-        List<Group> groups = catalogue.assigned();
-        if (groups.isEmpty() || !census.isDone()) {
+    /** Reports this node's replicas, and passes the leaders in all nodes' reports on to the router. */
+    private void report(Catalogue catalogue) {
+        if (catalogue.spaces().stream().allMatch(Space::isEverywhere)) {
             return;
         }
-        boolean allLed = groups.stream()
-                .allMatch(group -> context.router().leader(group.number()).isPresent());
-        if (received.isEmpty()
-                || context.ticker()
-                                .since(censusAt)
-                                .compareTo(
-                                        allLed
-                                                ? CENSUS_INTERVAL
-                                                : context.config().refresh())
-                        >= 0) {
-            censusAt = context.ticker().nanos();
-            census = context.census().take().thenAcceptAsync(this::record, context.executor());
+        reportedAt = context.ticker().nanos();
+        context.reports()
+                .publish(replicas.reported(progress(
+                        number -> number != 0 && catalogue.space(number).isEmpty())));
+        Map<NodeId, NodeState> received = context.reports().received();
+        if (!received.equals(routedBy)) {
+            routedBy = received;
+            leaders = new SpaceHealth(catalogue, received).leaders();
         }
-    }
-
-    private void record(Map<NodeId, NodeState> states) {
-        received = states;
-        SpaceHealth health = health();
-        Map<Integer, GroupReport> leaders = new HashMap<>();
-        health.catalogue()
-                .assigned()
-                .forEach(group ->
-                        health.leader(group.number()).ifPresent(leader -> leaders.put(group.number(), leader)));
-        Map<NodeId, Duration> measured = Optional.ofNullable(states.get(first.self()))
-                .map(NodeState::roundTrips)
-                .orElse(Map.of());
+        Map<NodeId, Duration> measured = context.reports().peers().roundTrips();
         context.router()
                 .update(
                         leaders,
-                        states.keySet().stream()
+                        received.keySet().stream()
                                 .collect(Collectors.toMap(node -> node, node -> measured.getOrDefault(node, STEP))));
     }
 
@@ -283,16 +277,16 @@ final class GroupHost {
     private final class Hosted {
         private final Space space;
         private final int number;
-        private final int seededBy;
+        private final List<Integer> seededBy;
         private final Replicas.Opening opening;
         private @Nullable Reconciliation open;
         private @Nullable CompletableFuture<?> closing;
 
-        Hosted(Space space, Group group, Optional<StoreMachine> parent) {
+        Hosted(Space space, Group group, List<StoreMachine> parents) {
             this.space = space;
             this.number = group.number();
-            this.seededBy = parent.isPresent() ? group.parent() : 0;
-            this.opening = replicas.open(space, group, parent);
+            this.seededBy = parents.isEmpty() ? List.of() : group.parents();
+            this.opening = replicas.open(space, group, parents);
             opening.result().whenComplete((_, _) -> wake.run());
         }
 
@@ -307,8 +301,8 @@ final class GroupHost {
                 return closing.isDone();
             }
             boolean inUse = hosted.values().stream()
-                    .anyMatch(child ->
-                            child.seededBy == number && !child.opening.result().isDone());
+                    .anyMatch(child -> child.seededBy.contains(number)
+                            && !child.opening.result().isDone());
             if (catalogue.isDeleted(number) && !inUse) {
                 opening.abort().run();
                 close(true);

@@ -153,13 +153,14 @@ public record GroupStatus(
     }
 
     /** Returns the state of a shard, such as {@code moving from n1 to n4}; empty if nothing is wrong or in progress. */
-    String activity(boolean splitting) {
+    String activity(boolean splitting, boolean merging) {
         String move = Stream.concat(step("from", nodes(_ -> true), wanted), step("to", wanted, nodes(Replica::voter)))
                 .collect(Collectors.joining(" "));
         return Stream.of(
                         Stream.of("no leader").filter(_ -> leader.isEmpty()),
                         step("not ready on", nodes(each -> each.voter && !each.ready), List.of()),
                         Stream.of("splitting").filter(_ -> splitting),
+                        Stream.of("merging").filter(_ -> merging),
                         Stream.of("moving " + move).filter(_ -> !move.isEmpty()))
                 .flatMap(each -> each)
                 .collect(Collectors.joining(", "));

@@ -1,5 +1,6 @@
 package meridian.spaces;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.component.NodeContext;
@@ -18,9 +19,9 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
         return SpaceFolder.founds(group, context.first(), node.environment().disk());
     }
 
-    /** On a platform thread: RocksDB verifies every byte, and would pin a carrier thread that long. */
+    /** It uses a platform thread, because RocksDB would pin a carrier thread while it opens the files. */
     @Override
-    public Opening open(Space space, Group group, Optional<StoreMachine> parent) {
+    public Opening open(Space space, Group group, List<StoreMachine> parents) {
         CompletableFuture<OpenSpace> result = new CompletableFuture<>();
         Thread thread = Tasks.threads("space-open").newThread(() -> {
             try {
@@ -31,7 +32,7 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
                                 : new RaftSpace(
                                         group.number(),
                                         Optional.of(new RatisReplica(
-                                                space, group, parent, context.first(), context.config(), node)),
+                                                space, group, parents, context.first(), context.config(), node)),
                                         context));
             } catch (InterruptedException | RuntimeException | Error e) {
                 result.completeExceptionally(e);

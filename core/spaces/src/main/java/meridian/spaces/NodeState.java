@@ -18,7 +18,7 @@ import meridian.store.shard.GroupReport;
  * @param roundTrips to its connected peers
  * @param backup identifies the backup that the node was restored from; 0 for none
  */
-record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips, long backup) {
+record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips, long backup, DiskUsage disk) {
     /** A replica that is further behind does not count. */
     private static final long BEHIND_MAX = 1000;
 
@@ -38,7 +38,11 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
     }
 
     byte[] encode() {
-        ByteWriter out = new ByteWriter(1 << 8).u64(backup).varint(groups.size());
+        ByteWriter out = new ByteWriter(1 << 8)
+                .u64(backup)
+                .varint(disk.totalBytes())
+                .varint(disk.freePercent())
+                .varint(groups.size());
         groups.forEach((number, each) -> out.varint(number)
                 .u64(each.incarnation)
                 .u64(each.applied)
@@ -54,7 +58,8 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
 
     static NodeState decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        NodeState state = new NodeState(new HashMap<>(), new HashMap<>(), in.u64());
+        NodeState state =
+                new NodeState(new HashMap<>(), new HashMap<>(), in.u64(), new DiskUsage(in.varint(), in.number()));
         for (int left = in.count(); left > 0; left--) {
             state.groups.put(
                     in.number(),

@@ -36,6 +36,7 @@ import meridian.store.rocks.RocksRegisters;
 
 /** Each node has a proposer, and an acceptor that stays empty unless the catalogue names it. */
 final class PaxosSpace implements OpenSpace, Registers {
+    private static final long PROPOSER_BYTES_MAX = 16 << 20;
     private static final int WRITERS_MAX = 16;
 
     /** For the rate of verification, the round for a key counts as this many bytes. */
@@ -72,15 +73,10 @@ final class PaxosSpace implements OpenSpace, Registers {
                 first,
                 node,
                 _ -> RocksRegisters.create(
-                        folder,
-                        config.storage(node.encryption()),
-                        node.environment().disk()));
+                        folder, first.storage(), node.environment().disk()));
         acceptor = new AcceptorThread(
                 incarnation,
-                new RocksRegisters(
-                        folder,
-                        config.storage(node.encryption()),
-                        node.environment().disk()),
+                new RocksRegisters(folder, first.storage(), node.environment().disk()),
                 fatal);
         links = new GroupTransport(node.links(), space.number());
         links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.respond(batch));
@@ -89,10 +85,10 @@ final class PaxosSpace implements OpenSpace, Registers {
         node.watchdog().watch("spaces", "paxos-acceptor", acceptor.executor());
         node.watchdog().watch("spaces", "paxos-proposer", thread.executor());
         proposer = new Proposer(
-                thread, new Proposer.Limits(first.store().requests().timeout(), WRITERS_MAX, config.memory()));
+                thread, new Proposer.Limits(first.store().requests().timeout(), WRITERS_MAX, PROPOSER_BYTES_MAX));
         changes = new AcceptorChanges(space.number(), new CatalogueChanges(first, config), census, this::migrate);
         access = first.accessTo(space);
-        store = new RegisterStore(this, first.control().store(), first.limits(space));
+        store = new RegisterStore(this, first.control().store(), first.limits(space, config));
         sweepLater();
     }
 

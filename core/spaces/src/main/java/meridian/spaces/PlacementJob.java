@@ -9,11 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Member;
 import meridian.store.Reply;
+import meridian.store.shard.GroupReport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,7 +24,7 @@ final class PlacementJob {
     private static final Logger LOG = LoggerFactory.getLogger(PlacementJob.class);
     private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(true);
 
-    /** Finding a median reads the whole shard, so one without a median is left alone this long. */
+    /** Finding a median reads all keys of a shard, so one without a median is left alone this long. */
     private static final Duration SPLIT_RETRY = Duration.ofMinutes(10);
 
     private static final Reply<Boolean> NO_MEDIAN = Reply.notApplied(
@@ -44,11 +46,7 @@ final class PlacementJob {
 
     /** Called about once a second on the leader of the system group, after the previous step has finished. */
     CompletableFuture<?> step(Placer placer) {
-        Catalogue catalogue = context.first().catalogue();
-        var census = catalogue.assigned().stream().allMatch(catalogue::isSettled)
-                ? CompletableFuture.completedFuture(host.health().received())
-                : context.census().take();
-        return context.then(census, received -> step(placer, new SpaceHealth(catalogue, received)));
+        return context.then(NOTHING, _ -> step(placer, host.health()));
     }
 
     private synchronized CompletableFuture<?> step(Placer placer, SpaceHealth health) {
@@ -60,27 +58,57 @@ final class PlacementJob {
                         .filter(group ->
                                 group.leader().filter(placer.alive()::contains).isPresent())
                         .ifPresent(group -> everywhere.put(space.number(), Member.voters(group.members()))));
-        Catalogue next = planner.plan(placer, health, everywhere);
+        Catalogue next =
+                planner.plan(placer, health, everywhere, context.first().members());
+        if (splitting.isDone()) {
+            splitting = splitNext(health.with(next));
+        }
+        return next.equals(health.catalogue()) ? NOTHING : changes.replace(health.catalogue(), next);
+    }
+
+    private CompletableFuture<?> splitNext(SpaceHealth health) {
         attempted.values().removeIf(time -> context.ticker().since(time).compareTo(SPLIT_RETRY) > 0);
-        SpaceHealth planned = new SpaceHealth(next, health.received());
-        planner.oversized(planned).stream()
-                .filter(group -> splitting.isDone()
-                        && !attempted.containsKey(group.number())
-                        && changes.splitObstacle(group, planned).isEmpty())
-                .findFirst()
-                .ifPresent(group -> {
-                    attempted.put(group.number(), context.ticker().nanos());
-                    splitting = splitInHalf(next.spaceOf(group).name(), group).thenAccept(reply -> {
+        Predicate<Group> isPossible =
+                group -> changes.splitObstacle(group, health).isEmpty();
+        Optional<Group> large = planner.oversized(health).stream()
+                .filter(group -> !attempted.containsKey(group.number()))
+                .filter(isPossible)
+                .findFirst();
+        if (large.isPresent()) {
+            int number = large.get().number();
+            return splitAt(
+                            health.catalogue().spaceOf(large.get()).name(),
+                            context.admin().median(number))
+                    .thenAccept(reply -> {
                         LOG.info(
                                 "Automatic split of shard {}: {}",
-                                group.number(),
+                                number,
                                 reply instanceof Reply.Done<?> ? "started" : reply);
-                        if (!reply.equals(NO_MEDIAN)) {
-                            attempted.remove(group.number());
+                        if (reply.equals(NO_MEDIAN)) {
+                            attempted.put(number, context.ticker().nanos());
                         }
                     });
+        }
+        return CompletableFuture.allOf(planner.overloaded(health.catalogue()).stream()
+                .filter(isPossible)
+                .map(group -> splitByLoad(group, health))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> splitByLoad(Group group, SpaceHealth health) {
+        NodeId busiest = health.reports(group.number())
+                .max(Comparator.comparingLong(GroupReport::requestsPerSecond))
+                .map(GroupReport::node)
+                .orElse(context.first().self());
+        return splitAt(health.catalogue().spaceOf(group).name(), context.admin().requestMedian(group.number(), busiest))
+                .thenAccept(reply -> {
+                    if (reply instanceof Reply.Done<?>) {
+                        LOG.info(
+                                "Splitting shard {}, which gets {} requests per second",
+                                group.number(),
+                                health.requestsPerSecond(group.number()));
+                    }
                 });
-        return next.equals(health.catalogue()) ? NOTHING : changes.replace(health.catalogue(), next);
     }
 
     /** @param key empty for the median of the largest shard */
@@ -90,23 +118,24 @@ final class PlacementJob {
             return health.catalogue()
                     .space(name)
                     .filter(space -> key.isEmpty() && space.replication().sharded())
-                    .map(space -> splitInHalf(
-                            name,
-                            Collections.max(
-                                    health.serving(space),
-                                    Comparator.comparingLong(
-                                            group -> health.size(group.number()).orElse(0)))))
-                    .orElseGet(() -> changes.split(name, key, received));
+                    .map(space -> splitAt(
+                            name, context.admin().median(largest(space, health).number())))
+                    .orElseGet(() -> changes.split(name, key, true, received));
         });
     }
 
-    private CompletableFuture<Reply<Boolean>> splitInHalf(String name, Group group) {
-        return context.admin()
-                .median(group.number())
-                .thenCompose(reply -> reply instanceof Reply.Done<Optional<Bytes>> median
-                        ? median.value()
-                                .map(key -> split(name, key))
-                                .orElseGet(() -> CompletableFuture.completedFuture(NO_MEDIAN))
-                        : CompletableFuture.completedFuture(reply.failure()));
+    private static Group largest(Space space, SpaceHealth health) {
+        return Collections.max(
+                health.serving(space),
+                Comparator.comparingLong(group -> health.size(group.number()).orElse(0)));
+    }
+
+    private CompletableFuture<Reply<Boolean>> splitAt(String name, CompletableFuture<Reply<Optional<Bytes>>> search) {
+        return search.thenCompose(reply -> reply instanceof Reply.Done<Optional<Bytes>> median
+                ? median.value()
+                        .map(key -> changes.split(
+                                name, key, false, context.reports().received()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(NO_MEDIAN))
+                : CompletableFuture.completedFuture(reply.failure()));
     }
 }

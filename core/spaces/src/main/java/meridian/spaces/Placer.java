@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
@@ -28,24 +31,49 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
     /** Round trips vary, so smaller differences must not decide. */
     private static final Duration DISTANCE_STEP = Duration.ofMillis(10);
 
-    /** @param groups the current voters, by the numbers of the groups that have a leader; others could not follow */
-    Catalogue place(Catalogue catalogue, Map<Integer, Set<NodeId>> groups) {
+    /** A node that is receiving a replica counts as having so many more votes, so that others are preferred unless they have far more. */
+    private static final int RECEIVING_VOTES = 4;
+
+    /** A node that could vote in a group. The better one sorts first. */
+    private record Candidate(
+            Site site, boolean lost, boolean unwanted, boolean learner, boolean full, long distance, int votes) {
+        static final Comparator<Candidate> ORDER = Comparator.comparing(Candidate::lost)
+                .thenComparing(Candidate::unwanted)
+                .thenComparing(Candidate::learner)
+                .thenComparing(Candidate::full)
+                .thenComparingLong(Candidate::distance)
+                .thenComparingInt(Candidate::votes)
+                .thenComparing(each -> each.site.node());
+    }
+
+    /**
+     * @param groups the current voters, by the numbers of the groups that have a leader; others could not follow
+     * @param examined the numbers of the groups that may be changed
+     */
+    Catalogue place(SpaceHealth health, Map<Integer, Set<NodeId>> groups, Set<Integer> examined) {
+        Catalogue catalogue = health.catalogue();
         Map<NodeId, Integer> votes = new HashMap<>();
         catalogue
                 .groups()
                 .values()
                 .forEach(group -> group.voters().forEach(node -> votes.merge(node, 1, Integer::sum)));
         Set<NodeId> receiving = receiving(catalogue, groups);
-        Catalogue next = catalogue;
+        List<Group> changed = new ArrayList<>();
         for (Group group : catalogue.groups().values()) {
             Set<NodeId> voting = groups.get(group.number());
-            // The children of a split start from the parent's replicas, so those stay.
-            if (voting == null || group.isSplitting()) {
+            // Children start from their parents' replicas, so those stay.
+            if (voting == null || group.isRetiring() || !examined.contains(group.number())) {
                 continue;
             }
             Space space = catalogue.spaceOf(group);
             Set<NodeId> before = group.voters();
-            Set<NodeId> after = voters(space.placement(group.home()), before, voting, votes);
+            long bytes = health.size(group.number()).orElse(0);
+            Set<NodeId> after = voters(
+                    space.placement(group.home()),
+                    before,
+                    voting,
+                    node -> health.disk(node).hasRoomFor(bytes),
+                    node -> votes.getOrDefault(node, 0) + (receiving.contains(node) ? RECEIVING_VOTES : 0));
             List<NodeId> copies = after.stream()
                     .filter(node -> !space.isEverywhere() && !before.contains(node) && !voting.contains(node))
                     .toList();
@@ -53,16 +81,17 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
                 receiving.addAll(copies);
                 before.forEach(node -> votes.merge(node, -1, Integer::sum));
                 after.forEach(node -> votes.merge(node, 1, Integer::sum));
-                next = next.withVoters(group.number(), after);
+                changed.add(group.withVoters(after));
             }
         }
-        return next;
+        return catalogue.with(changed);
     }
 
     /** Returns the nodes to which a replica is being copied. Each receives one at a time. */
     Set<NodeId> receiving(Catalogue catalogue, Map<Integer, Set<NodeId>> groups) {
         return catalogue.assigned().stream()
-                .filter(group -> alive.containsAll(group.voters()))
+                .filter(group ->
+                        !group.voters().equals(groups.get(group.number())) && alive.containsAll(group.voters()))
                 .flatMap(group -> group.voters().stream()
                         .filter(node -> !groups.getOrDefault(group.number(), group.voters())
                                 .contains(node)))
@@ -74,22 +103,27 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
         return placement.isMetBy(sites.stream()
                         .filter(site -> voters.contains(site.node()))
                         .toList())
-                && voters(placement, voters, voters, Map.of()).equals(voters);
+                && voters(placement, voters, voters, _ -> true, _ -> 0).equals(voters);
     }
 
     private Set<NodeId> voters(
-            VoterPlacement placement, Set<NodeId> wanted, Set<NodeId> voting, Map<NodeId, Integer> votes) {
+            VoterPlacement placement,
+            Set<NodeId> wanted,
+            Set<NodeId> voting,
+            Predicate<NodeId> hasRoom,
+            ToIntFunction<NodeId> votes) {
         List<Site> candidates = sites.stream()
                 .filter(site -> voting.contains(site.node()) || alive.contains(site.node()))
-                .sorted(Comparator.comparing(
-                        Site::node,
-                        Comparator.<NodeId, Boolean>comparing(lost::contains)
-                                .thenComparing(node -> !wanted.contains(node))
-                                .thenComparing(node -> !voting.contains(node))
-                                .thenComparingLong(node ->
-                                        distance.apply(placement.home(), node).toNanos() / DISTANCE_STEP.toNanos())
-                                .thenComparingInt(node -> votes.getOrDefault(node, 0))
-                                .thenComparing(Comparator.naturalOrder())))
+                .map(site -> new Candidate(
+                        site,
+                        lost.contains(site.node()),
+                        !wanted.contains(site.node()),
+                        !voting.contains(site.node()),
+                        !hasRoom.test(site.node()),
+                        distance.apply(placement.home(), site.node()).toNanos() / DISTANCE_STEP.toNanos(),
+                        votes.applyAsInt(site.node())))
+                .sorted(Candidate.ORDER)
+                .map(Candidate::site)
                 .toList();
         List<Site> best = placement.voters(
                 candidates.stream().filter(site -> !lost.contains(site.node())).toList());

@@ -3,11 +3,15 @@ package meridian.spaces;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.raft.Member;
@@ -21,40 +25,74 @@ final class Planner {
     /** Small spaces split early, so that they use all nodes. */
     private static final int EARLY_SPLIT = 16;
 
-    /** An empty replica counts as this fraction of the split size. */
-    private static final int OVERHEAD = 128;
+    /** A round places this many groups, and the next round the following ones. That bounds its time and the size of its change. */
+    private static final int GROUPS_PER_ROUND = 256;
 
     private final SpacesConfig config;
     private final Ticker ticker;
     private final Map<Integer, Long> obsoleteSince = new HashMap<>();
+    private final ShardLoads loads;
+    private final Merger merger;
+    private int lastExamined;
 
     Planner(SpacesConfig config, Ticker ticker) {
         this.config = config;
         this.ticker = ticker;
+        this.loads = new ShardLoads(config.splitRequests());
+        this.merger = new Merger(config, ticker, loads);
     }
 
     /** @param everywhere the current voters of the groups that all nodes have, if they have a leader */
-    Catalogue plan(Placer placer, SpaceHealth health, Map<Integer, Set<NodeId>> everywhere) {
-        Catalogue catalogue = health.catalogue();
+    Catalogue plan(Placer placer, SpaceHealth health, Map<Integer, Set<NodeId>> everywhere, List<Member> members) {
+        loads.update(health);
         Map<Integer, Set<NodeId>> voting = new HashMap<>(everywhere);
-        for (Group group : health.catalogue().assigned()) {
-            Optional<GroupReport> leader = health.leader(group.number());
-            leader.ifPresent(report -> voting.put(group.number(), Member.voters(report.members())));
-            Group next = leader.map(report -> progress(group, report, health)).orElse(group);
-            catalogue = next.equals(group) ? catalogue : catalogue.with(next);
-        }
-        obsoleteSince.keySet().retainAll(catalogue.groups().keySet());
-        catalogue = catalogue.without(group -> isObsolete(group, health)
-                && ticker.since(obsoleteSince.computeIfAbsent(group.number(), _ -> ticker.nanos()))
-                                .compareTo(RETIREMENT_DELAY)
-                        >= 0);
+        health.leaders().forEach((number, leader) -> voting.put(number, Member.voters(leader.members())));
+        Catalogue catalogue = retire(progress(health), health);
         for (Space space : health.catalogue().spaces()) {
             catalogue = space.replication().sharded() && space.quotaBytes() > 0
                     ? catalogue.with(checkQuota(space, health))
                     : catalogue;
         }
-        Balancer balancer = new Balancer(placer, health, config.splitSize() / OVERHEAD, config.replicasMax());
-        return balancer.spreadLeaders(balancer.spreadReplicas(placer.place(catalogue, voting), voting));
+        Set<Integer> examined = nextExamined(catalogue);
+        catalogue = placer.place(health.with(catalogue), voting, examined);
+        for (Merger.Pair pair : merger.pairs(health.with(catalogue))) {
+            catalogue = Merger.step(catalogue, pair, health, members);
+            // The balancer would move them apart again.
+            pair.both().map(Group::number).forEach(examined::remove);
+        }
+        Balancer balancer = new Balancer(placer, health, loads, config);
+        return balancer.spreadLeaders(balancer.spreadReplicas(catalogue, voting, examined), examined);
+    }
+
+    private Set<Integer> nextExamined(Catalogue catalogue) {
+        SortedMap<Integer, Group> groups = catalogue.groups();
+        List<Integer> numbers = Stream.concat(
+                        groups.tailMap(lastExamined + 1).keySet().stream(),
+                        groups.headMap(lastExamined + 1).keySet().stream())
+                .limit(GROUPS_PER_ROUND)
+                .toList();
+        lastExamined = numbers.isEmpty() ? 0 : numbers.getLast();
+        return new HashSet<>(numbers);
+    }
+
+    private Catalogue retire(Catalogue catalogue, SpaceHealth health) {
+        obsoleteSince.keySet().retainAll(catalogue.groups().keySet());
+        long now = ticker.nanos();
+        return catalogue.without(group -> isObsolete(group, health)
+                && now - obsoleteSince.computeIfAbsent(group.number(), _ -> now) >= RETIREMENT_DELAY.toNanos());
+    }
+
+    private static Catalogue progress(SpaceHealth health) {
+        return health.catalogue()
+                .with(health.catalogue().assigned().stream()
+                        .filter(group -> !health.catalogue().isSettled(group))
+                        .flatMap(group -> health
+                                .leader(group.number())
+                                .map(leader -> progress(group, leader, health))
+                                .filter(next -> !next.equals(group))
+                                .stream())
+                        .limit(GROUPS_PER_ROUND)
+                        .toList());
     }
 
     /** Records that a group has started, and that its former voters have left it. */
@@ -72,16 +110,18 @@ final class Planner {
                 : next;
     }
 
-    /** Returns whether the parent of a split can be retired. A sealed group gets no new decision, so any replica's report suffices. */
+    /** Returns whether a parent can be retired. A sealed group gets no new decision, so any replica's report suffices. */
     private static boolean isObsolete(Group group, SpaceHealth health) {
-        return group.isSplitting()
+        return group.isRetiring()
                 && group.children().stream()
                         .allMatch(child -> health.catalogue()
                                 .group(child)
                                 .orElseThrow()
                                 .founders()
                                 .isEmpty())
-                && health.reports(group.number()).anyMatch(report -> report.sealed() && report.transactions() == 0);
+                && health.catalogue().retiringWith(group).stream()
+                        .allMatch(number -> health.reports(number)
+                                .anyMatch(report -> report.sealed() && report.transactions() == 0));
     }
 
     private static Space checkQuota(Space space, SpaceHealth health) {
@@ -100,7 +140,7 @@ final class Planner {
                 .filter(space -> space.replication().sharded())
                 .flatMap(space -> {
                     List<Group> shards = catalogue.groupsOf(space).stream()
-                            .filter(group -> !group.isSplitting())
+                            .filter(group -> !group.isRetiring())
                             .toList();
                     // More shards than that would not spread the load any further.
                     long limit = shards.size() < catalogue.sites().size()
@@ -111,6 +151,19 @@ final class Planner {
                 })
                 .sorted(Comparator.comparingLong(
                         group -> -health.size(group.number()).orElse(0)))
+                .toList();
+    }
+
+    /** Returns the shards that should be split because of their load. More busy shards than nodes would only cost throughput. */
+    List<Group> overloaded(Catalogue catalogue) {
+        Map<Integer, List<Group>> busy = catalogue.assigned().stream()
+                .filter(group -> loads.level(group) > 0
+                        && catalogue.spaceOf(group).replication().sharded())
+                .collect(Collectors.groupingBy(Group::space, TreeMap::new, Collectors.toList()));
+        return busy.values().stream()
+                .filter(shards -> shards.size() < catalogue.sites().size())
+                .flatMap(List::stream)
+                .filter(loads::isOverloaded)
                 .toList();
     }
 }

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import meridian.base.Environment;
 import meridian.base.Invariant;
 import meridian.component.NodeContext;
@@ -32,12 +31,12 @@ final class RatisReplica implements Replica {
     /**
      * Unless this node is an initial member or has a log, it waits until another node has the group.
      *
-     * @param parent the sealed state that an initial member of a split's child starts from
+     * @param parents the sealed states that an initial member of their child starts from
      */
     RatisReplica(
             Space space,
             Group group,
-            Optional<StoreMachine> parent,
+            List<StoreMachine> parents,
             SystemGroup first,
             SpacesConfig config,
             NodeContext node)
@@ -47,12 +46,12 @@ final class RatisReplica implements Replica {
         Member own = first.raft().self();
         long incarnation = SpaceFolder.incarnation(space, group, first, node, founds -> {
             if (founds && space.replication().sharded()) {
-                Invariant.check(parent.isPresent() == (group.parent() != 0), "a child starts from its parent's state");
+                Invariant.check(parents.size() == group.parents().size(), "a child starts from its parents' states");
                 founded = StoreMachine.found(
                         folder.resolve("store"),
-                        config.storage(node.encryption()),
+                        first.storage(),
                         ports.disk(),
-                        new StoreMachine.Seed(group.range(), parent));
+                        new StoreMachine.Seed(group.range(), parents));
             }
         });
         self = new Member(own.node(), incarnation, own.peer(), own.client(), own.metrics(), false);
@@ -64,7 +63,7 @@ final class RatisReplica implements Replica {
         try {
             StoreMachine machine = founded != null
                     ? founded
-                    : StoreMachine.open(folder.resolve("store"), config.storage(node.encryption()), ports.disk());
+                    : StoreMachine.open(folder.resolve("store"), first.storage(), ports.disk());
             closers.push(machine::close);
             GroupTransport links = new GroupTransport(node.links(), group.number());
             closers.push(links::close);
@@ -86,7 +85,7 @@ final class RatisReplica implements Replica {
             closers.push(links::close);
 
             ReplicatedStore store =
-                    ReplicatedStore.openSecondary(machine, log, first.limits(space), first.access(), ports);
+                    ReplicatedStore.openSecondary(machine, log, first.limits(space, config), first.access(), ports);
             closers.push(store::close);
             control = store.control();
             control.shareTokensOf(first.control());

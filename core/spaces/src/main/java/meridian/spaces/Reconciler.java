@@ -1,5 +1,6 @@
 package meridian.spaces;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +60,7 @@ final class Reconciler {
             pollsLeft = POLLS_BEFORE_HAND_OVER;
         }
         if (number == 0) {
-            return goHome(catalogue.home(), Optional.empty(), catalogue);
+            return context.then(moveVote(catalogue), _ -> goHome(catalogue.home(), Optional.empty(), catalogue));
         }
         return catalogue
                 .group(number)
@@ -76,8 +77,8 @@ final class Reconciler {
             return group.adoptFeatureLevel(first.control().featureLevel());
         }
         // Waiting behind a stalled lock would hold up the shard's other transactions.
-        if (!sealed && entry.isSplitting() && !recovery.isStalled()) {
-            LOG.info("Sealing shard {} for its split into {}", number, entry.children());
+        if (!sealed && entry.isRetiring() && !recovery.isStalled()) {
+            LOG.info("Sealing shard {} to replace it with {}", number, entry.children());
             return context.admin().seal(number);
         }
         Store.Members members = members();
@@ -131,7 +132,7 @@ final class Reconciler {
      * other's steps.
      */
     private CompletableFuture<?> moveVote(Catalogue catalogue) {
-        Set<NodeId> wanted = catalogue.votersOf(number);
+        Set<NodeId> wanted = wanted(catalogue);
         if (wanted.isEmpty()
                 || wanted.equals(Member.voters(group.store().group().members()))) {
             return NOTHING;
@@ -141,8 +142,34 @@ final class Reconciler {
                 reply -> reply instanceof Reply.Done<Boolean> ? survey(first.catalogue(), this::moveVote) : NOTHING);
     }
 
+    private Set<NodeId> wanted(Catalogue catalogue) {
+        if (number != 0) {
+            return catalogue.votersOf(number);
+        }
+        Set<NodeId> voting = Member.voters(first.members());
+        if (voting.size() == first.members().size() && voting.size() <= SystemVoters.MAX) {
+            return voting;
+        }
+        Set<NodeId> leaving = new HashSet<>(first.lost().get());
+        leaving.addAll(first.draining().get());
+        return new SystemVoters(
+                        first.eligibleSites(catalogue),
+                        context.reports().peers().alive(),
+                        leaving)
+                .wanted(voting, first.self(), catalogue.home());
+    }
+
+    /** A member that the operator has promoted is first recorded as added with a vote, so that it can get its vote back. */
+    private CompletableFuture<?> demote(NodeId node) {
+        return first.members().stream()
+                .filter(member -> number == 0 && member.node().equals(node) && first.wasAddedAsLearner(member))
+                .findFirst()
+                .map(member -> group.store().addMember(new UnstartedMember(member.peer(), false)))
+                .orElseGet(() -> group.demote(node));
+    }
+
     private CompletableFuture<?> moveVote(SpaceHealth survey, Replicator.Status status) {
-        Set<NodeId> wanted = survey.catalogue().votersOf(number);
+        Set<NodeId> wanted = wanted(survey.catalogue());
         Set<NodeId> ready = status.members().stream()
                 .filter(each -> survey.isReady(number, each, status.committed()))
                 .map(Member::node)
@@ -157,7 +184,7 @@ final class Reconciler {
                     when node.equals(status.self()) -> handOver(survey, status, each -> wanted.contains(each.node()));
                     case VoteChange.Demote(NodeId node) -> {
                         LOG.info("Demoting {} in group {}", node, number);
-                        yield group.demote(node);
+                        yield demote(node);
                     }
                 })
                 .orElse(NOTHING);
@@ -220,6 +247,7 @@ final class Reconciler {
             Catalogue catalogue, BiFunction<SpaceHealth, Replicator.Status, CompletableFuture<?>> next) {
         Replicator.Status before = group.store().group();
         return context.then(
-                context.census().take(), received -> next.apply(new SpaceHealth(catalogue, received), before));
+                context.census().take(number, before.members()),
+                received -> next.apply(new SpaceHealth(catalogue, received), before));
     }
 }

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import meridian.store.state.StoreMachine;
 
@@ -12,8 +13,8 @@ interface Replicas {
     /** Whether this node has yet to start as an initial member. */
     boolean founds(Group group);
 
-    /** @param parent the sealed state that an initial member of a split's child starts from */
-    Opening open(Space space, Group group, Optional<StoreMachine> parent);
+    /** @param parents the sealed states that an initial member of their child starts from */
+    Opening open(Space space, Group group, List<StoreMachine> parents);
 
     /** @param abort ends a wait for other nodes */
     record Opening(CompletableFuture<OpenSpace> result, Runnable abort) {}
@@ -23,4 +24,9 @@ interface Replicas {
 
     /** Stops the node. */
     void fail(String advice, Throwable cause);
+
+    /** Returns the progress that the node reports. A simulation removes what depends on real threads. */
+    default Map<Integer, NodeState.Progress> reported(Map<Integer, NodeState.Progress> progress) {
+        return progress;
+    }
 }

@@ -26,6 +26,7 @@ import meridian.cluster.Site;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
+import meridian.component.Problem;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.net.Service;
@@ -58,7 +59,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final Thread thread = Tasks.service("spaces", this::run);
     private final GroupContext context;
     private final PlacementJob placement;
-    private final ProgressPoller census;
+    private final ProgressRpc census;
     private final SystemGroup first;
     private final GroupHost host;
     private final SpaceVerifier verifier;
@@ -83,23 +84,21 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 first.store(),
                 new MachineThreads(first.store().reads(), Tasks.virtualThreads("store-timer")),
                 node.environment());
+        this.census = new ProgressRpc(node, SpaceBackup.id(node));
         this.context = new GroupContext(
                 first,
                 config,
-                this::takeCensus,
+                census,
+                census.reports,
                 router,
                 Tasks.VIRTUAL,
                 node.environment().ticker());
         this.host = new GroupHost(
                 context, new NodeReplicas(context, node), node.cluster().self(), wake::release);
-        this.census = new ProgressPoller(node.cluster(), host::progress, SpaceBackup.id(node));
+        census.serve(host);
         this.placement = new PlacementJob(host, context);
         this.changes = context.changes();
         this.verifier = new SpaceVerifier(node, host, context);
-    }
-
-    private CompletableFuture<Map<NodeId, NodeState>> takeCensus() {
-        return census.take();
     }
 
     private CompletableFuture<Outcome<byte[]>> forward(NodeId to, byte[] request, Duration timeout) {
@@ -142,7 +141,10 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         "meridian.transactions.aborted",
                         "Attempts of transactions across groups that were aborted",
                         Router::aborts);
-        metrics.observe(() -> host.progress().values().stream()
+        metrics.observe(() -> host
+                        .progress(number -> first.catalogue().space(number).isPresent())
+                        .values()
+                        .stream()
                         .map(NodeState.Progress::proposer)
                         .toList())
                 .counter(
@@ -161,6 +163,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         "meridian.paxos.failures",
                         "Proposals that ended as not applied or unknown",
                         all -> sum(all, Proposer.Counts::failures));
+        // The other nodes must not take the reports from before a restart for current ones.
+        census.reports.publish(Map.of());
         try {
             host.openExisting();
         } catch (Refusal e) {
@@ -383,11 +387,16 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        return Optional.of(verifier.describe(overview()
-                .status()
+        SpacesStatus overview = overview();
+        ComponentStatus status = verifier.describe(overview.status()
                 .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
                         .filter(_ -> isRestoring()))
-                .orElse(new ComponentStatus(ComponentStatus.State.READY, DEFAULT))));
+                .orElse(new ComponentStatus(ComponentStatus.State.READY, DEFAULT)));
+        for (Problem problem :
+                new SpaceLimits(context.config(), overview.health().catalogue()).problems(overview.health())) {
+            status = status.with(problem);
+        }
+        return Optional.of(status);
     }
 
     @Override

@@ -63,8 +63,8 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
                     together.isEmpty() ? Optional.empty() : Optional.of(copy(List.copyOf(together.keySet())));
             together.forEach((space, item) -> writeCopies(space, copies.orElseThrow(), item));
             for (Group group : copies.map(Copies::groups).orElse(List.of())) {
-                backup = backup.with(
-                        new Group(group.number(), group.space(), group.range(), group.home(), 0, List.of()));
+                backup = backup.with(new Group(group.number(), group.space(), group.range(), group.home(), List.of())
+                        .withPin(group.pinned()));
             }
             system.writeEmpty();
             SpaceBackup.write(

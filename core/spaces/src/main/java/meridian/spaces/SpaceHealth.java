@@ -1,24 +1,64 @@
 package meridian.spaces;
 
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.Site;
+import meridian.cluster.VoterPlacement;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.paxos.Proposer;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.store.shard.GroupReport;
+import org.jspecify.annotations.Nullable;
 
 /** Computes the current fault tolerance from the voters and the responding nodes. */
-record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
+record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received, Map<Integer, Reported> byGroup) {
+    /** The reports of one group's replicas. */
+    static final class Reported {
+        private final List<GroupReport> all = new ArrayList<>(VoterPlacement.DOMAINS);
+        private @Nullable GroupReport leader;
+        private @Nullable GroupReport newestWithSize;
+        private long requestsPerSecond;
+
+        private void add(GroupReport report) {
+            all.add(report);
+            requestsPerSecond += report.requestsPerSecond();
+            if (report.leads() && (leader == null || report.term() > leader.term())) {
+                leader = report;
+            }
+            if (report.size().isPresent()
+                    && (newestWithSize == null || report.revision() > newestWithSize.revision())) {
+                newestWithSize = report;
+            }
+        }
+    }
+
+    private static final Reported NOT_REPORTED = new Reported();
+
+    SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
+        this(catalogue, received, new HashMap<>());
+        for (NodeState state : received.values()) {
+            state.groups()
+                    .forEach((number, progress) -> progress.report()
+                            .ifPresent(report -> byGroup.computeIfAbsent(number, _ -> new Reported())
+                                    .add(report)));
+        }
+    }
+
+    SpaceHealth with(Catalogue next) {
+        return new SpaceHealth(next, received, byGroup);
+    }
+
     /** Describes a Raft group of which every node has a replica. */
     GroupStatus describe(int number, String home, List<String> wanted, Replicator.Status group) {
         return GroupStatus.of(
@@ -60,51 +100,69 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
                                         node, true, progress(number, node).isPresent()))
                                 .toList()),
                 group.voters().stream().map(NodeId::name).toList());
-        boolean splitting =
-                group.isSplitting() || catalogue.group(group.parent()).isPresent();
+        boolean merging = group.children().size() == 1 || (group.isMerged() && catalogue.hasParents(group));
+        boolean splitting = !merging && (group.isRetiring() || catalogue.hasParents(group));
         return new SpaceStatus.Shard(
                 number,
                 group.range().start(),
                 SpaceStatus.Shard.describe(group.range()),
                 size(number).orElse(-1),
-                reports(number).mapToLong(GroupReport::requestsPerSecond).sum(),
+                requestsPerSecond(number),
                 leader.map(GroupReport::transactions).orElse(0),
                 splitting,
-                status.activity(splitting),
+                status.activity(splitting, merging),
                 status);
     }
 
     /** The groups that have the keys now, in key order. */
     List<Group> serving(Space space) {
         return catalogue.groupsOf(space).stream()
-                .filter(group -> group.isSplitting()
-                        ? !isSealed(group)
-                        : catalogue.group(group.parent()).map(this::isSealed).orElse(true))
+                .filter(group -> group.isRetiring()
+                        ? !isReplaced(group)
+                        : !catalogue.hasParents(group)
+                                || isReplaced(catalogue
+                                        .group(group.parents().getFirst())
+                                        .orElseThrow()))
                 .toList();
     }
 
-    private boolean isSealed(Group parent) {
-        return reports(parent.number()).anyMatch(GroupReport::sealed)
+    private boolean isReplaced(Group parent) {
+        return catalogue.retiringWith(parent).stream()
+                        .allMatch(number -> reports(number).anyMatch(GroupReport::sealed))
                 || parent.children().stream().flatMap(this::reports).findAny().isPresent();
     }
 
     Stream<GroupReport> reports(int number) {
-        return received.values().stream()
-                .map(state -> state.groups().get(number))
-                .filter(Objects::nonNull)
-                .flatMap(progress -> progress.report().stream());
+        return byGroup.getOrDefault(number, NOT_REPORTED).all.stream();
     }
 
     Optional<GroupReport> leader(int number) {
-        return reports(number).filter(GroupReport::leads).max(Comparator.comparingLong(GroupReport::term));
+        return Optional.ofNullable(byGroup.getOrDefault(number, NOT_REPORTED).leader);
+    }
+
+    Map<Integer, GroupReport> leaders() {
+        Map<Integer, GroupReport> leaders = new HashMap<>();
+        byGroup.keySet().forEach(number -> leader(number).ifPresent(leader -> leaders.put(number, leader)));
+        return leaders;
     }
 
     OptionalLong size(int number) {
-        return reports(number)
-                .filter(report -> report.size().isPresent())
-                .max(Comparator.comparingLong(GroupReport::revision))
-                .map(GroupReport::size)
-                .orElse(OptionalLong.empty());
+        GroupReport report = byGroup.getOrDefault(number, NOT_REPORTED).newestWithSize;
+        return report == null ? OptionalLong.empty() : report.size();
+    }
+
+    long requestsPerSecond(int number) {
+        return byGroup.getOrDefault(number, NOT_REPORTED).requestsPerSecond;
+    }
+
+    DiskUsage disk(NodeId node) {
+        NodeState state = received.get(node);
+        return state == null ? DiskUsage.UNKNOWN : state.disk();
+    }
+
+    /** Returns one of these nodes that reports no replica of the group. */
+    Optional<NodeId> missingReplica(int number, Set<NodeId> nodes) {
+        return nodes.stream().filter(node -> progress(number, node).isEmpty()).findFirst();
     }
 
     /** Describes a Paxos space, which each node serves. */

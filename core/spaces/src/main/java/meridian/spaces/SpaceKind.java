@@ -33,6 +33,12 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
             Split.class,
             Integer.class);
 
+    public static final ApiCall<Unsplit, Boolean> UNSPLIT = new ApiCall<>(
+            "POST spaces/{name}/unsplit",
+            "Allows the shards on both sides of a split key to be merged once they are small.",
+            Unsplit.class,
+            Boolean.class);
+
     public static final ApiCall<ApiCall.None, Survey> SURVEY = ApiCall.of(
             "GET regions",
             "Returns the regions and the spaces that you may see, as this node sees them now.",
@@ -63,6 +69,12 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
 
             @JsonPropertyDescription("Move only the shard that has this key.") @Nullable
             String shardOf) {}
+
+    public record Unsplit(
+            String name,
+
+            @JsonPropertyDescription("The first key of the upper shard.")
+            String at) {}
 
     public record Split(
             String name,

@@ -47,6 +47,10 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
                             : spaces.setHome(move.name(), Bytes.utf8(key), move.home()));
         });
         api.audited(
+                SpaceKind.UNSPLIT,
+                (_, unsplit) ->
+                        done(new CatalogueChanges(first, config).unsplit(unsplit.name(), Bytes.utf8(unsplit.at()))));
+        api.audited(
                 SpaceKind.SPLIT,
                 (_, split) -> split(split.name(), Bytes.utf8(Objects.requireNonNullElse(split.at(), ""))));
     }
@@ -70,7 +74,7 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
                     || node.environment().ticker().since(begin).compareTo(SETTLE_TIMEOUT) > 0) {
                 done(request);
                 return (int) shards(before, name)
-                        .filter(shard -> !shard.isSplitting())
+                        .filter(shard -> !shard.isRetiring())
                         .count();
             }
             Poll.until(Duration.ofSeconds(1), () -> isSettled(first.catalogue(), name));

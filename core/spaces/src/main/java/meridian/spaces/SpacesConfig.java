@@ -1,11 +1,9 @@
 package meridian.spaces;
 
 import java.time.Duration;
-import meridian.base.Encryption;
 import meridian.component.ReplicaVerifier;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
-import meridian.store.rocks.StorageConfig;
 
 /**
  * The {@code spaces} section.
@@ -14,21 +12,17 @@ import meridian.store.rocks.StorageConfig;
  */
 public record SpacesConfig(
         int max,
-        long memory,
+
         Duration refresh,
         int paxosRequestsMax,
         Duration paxosTombstones,
         Duration replaceAfter,
         int replicasMax,
         long splitSize,
+        int splitRequests,
+        Duration mergeAfter,
+        Duration history,
         ReplicaVerifier.Schedule verification) {
-    private static final long MEMORY_MIN = 4 << 20;
-
-    public SpacesConfig {
-        if (memory < MEMORY_MIN) {
-            throw new IllegalArgumentException("spaces.memory is " + memory + ": it must be at least 4MiB");
-        }
-    }
 
     static SpacesConfig read(Fields fields) {
         return new SpacesConfig(
@@ -37,8 +31,6 @@ public record SpacesConfig(
                         Kinds.COUNT_OR_NONE,
                         "15",
                         "Maximum number of spaces besides the default one. Each has its own log and its own fsyncs."),
-                fields.value(
-                        "memory", Kinds.BYTES, "16MiB", "Write buffer and caches of each replica of a space or shard."),
                 fields.value(
                         "refresh",
                         Kinds.PERIOD,
@@ -58,7 +50,7 @@ public record SpacesConfig(
                         "replace-after",
                         Kinds.PERIOD,
                         "10m",
-                        "A member that a majority has not reached for this time loses its votes in spaces, where other nodes can take them."),
+                        "A member that a majority has not reached for this time loses its votes in spaces, also in the default one, where other nodes can take them."),
                 fields.value(
                         "replicas-max",
                         Kinds.COUNT,
@@ -69,6 +61,21 @@ public record SpacesConfig(
                         Kinds.BYTES,
                         "4GiB",
                         "A larger shard is split in two. While its space has fewer shards than the cluster has nodes, a sixteenth of this suffices."),
+                fields.value(
+                        "split-requests",
+                        Kinds.COUNT,
+                        "5000",
+                        "A shard with more requests per second, averaged over about half a minute, is split if a key divides them, until its space has a busy shard for each node."),
+                fields.value(
+                        "merge-after",
+                        Kinds.PERIOD_OR_NONE,
+                        "2h",
+                        "Neighbouring shards are merged when they have been small and quiet for this time, and together have at most a 256th of split-size. 0s: never."),
+                fields.value(
+                        "history",
+                        Kinds.PERIOD_OR_NONE,
+                        "1h",
+                        "How long a sharded space keeps overwritten and deleted values, for watches and reads of past revisions. 0s: until a manual compaction."),
                 new ReplicaVerifier.Schedule(
                         fields.value(
                                 "verify-every",
@@ -80,9 +87,5 @@ public record SpacesConfig(
                                 Kinds.BYTES,
                                 "8MiB",
                                 "Bytes per second that a replica reads for a comparison.")));
-    }
-
-    StorageConfig storage(Encryption encryption) {
-        return new StorageConfig(memory / 2, memory * 3 / 8, memory / 8, 2).with(encryption);
     }
 }

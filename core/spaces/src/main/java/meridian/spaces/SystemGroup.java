@@ -2,8 +2,10 @@ package meridian.spaces;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.access.Access;
 import meridian.access.AccessConfig;
 import meridian.base.Memo;
@@ -11,8 +13,10 @@ import meridian.base.NodeId;
 import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
+import meridian.raft.UnstartedMember;
 import meridian.store.GroupControl;
 import meridian.store.StoreConfig;
+import meridian.store.rocks.StorageConfig;
 
 /**
  * The group that all nodes belong to, which holds the default space and the catalogue. Other groups inherit its
@@ -35,7 +39,14 @@ record SystemGroup(
             AccessConfig access,
             Supplier<Set<NodeId>> draining,
             Supplier<Set<NodeId>> lost) {
-        this(control, raft, store, access, draining, lost, new Memo<>(control::catalogue, Catalogue::decode));
+        this(
+                control,
+                raft,
+                store,
+                access,
+                draining,
+                lost,
+                new Memo<>(control::catalogue, stored -> CatalogueFormat.read(stored.rows())));
     }
 
     Catalogue catalogue() {
@@ -59,6 +70,27 @@ record SystemGroup(
         return members().stream().map(Member::node).distinct().toList();
     }
 
+    /** Returns whether the operator has added the member as a learner. */
+    boolean wasAddedAsLearner(Member member) {
+        return control.machine().unstarted().contains(new UnstartedMember(member.peer(), true));
+    }
+
+    /** Returns the sites of the members that may vote in this group. */
+    List<Site> eligibleSites(Catalogue catalogue) {
+        Map<NodeId, Site> sites = catalogue.sites().stream().collect(Collectors.toMap(Site::node, site -> site));
+        return members().stream()
+                .filter(member -> !member.learner() || !wasAddedAsLearner(member))
+                .map(Member::node)
+                .distinct()
+                .map(node -> sites.getOrDefault(node, Site.unknown(node)))
+                .toList();
+    }
+
+    /** Returns the settings with which a replica of another group shares the node's memory. */
+    StorageConfig storage() {
+        return control.machine().storage().forSpace();
+    }
+
     /** The sites of the members that may get replicas. */
     List<Site> stayingSites(Catalogue catalogue) {
         Set<NodeId> leaving = draining.get();
@@ -73,7 +105,7 @@ record SystemGroup(
     }
 
     /** Internal spaces need no history, and limits set for clients must not break them. */
-    StoreConfig limits(Space space) {
+    StoreConfig limits(Space space, SpacesConfig config) {
         StoreConfig limits = space.isInternal()
                 ? new StoreConfig(
                         StoreConfig.DEFAULT.requests(),
@@ -85,7 +117,9 @@ record SystemGroup(
                 : store;
         if (space.replication().sharded()) {
             // The quota applies to the sum of the shards: see Replication.full.
-            return limits.withQuota(0);
+            boolean keepsLess = space.isInternal()
+                    && (config.history().isZero() || config.history().compareTo(limits.compactionRetention()) > 0);
+            return (keepsLess ? limits : limits.withRetention(config.history())).withQuota(0);
         }
         return space.quotaBytes() == 0 ? limits : limits.withQuota(space.quotaBytes());
     }

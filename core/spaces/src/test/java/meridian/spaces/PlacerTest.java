@@ -79,7 +79,7 @@ class PlacerTest {
         led.values().removeIf(voters -> !hasMajority(voters));
         Catalogue before = catalogue;
         catalogue = Catalogue.decode(new Placer(sites, alive, lost, (_, _) -> Duration.ZERO)
-                .place(catalogue, led)
+                .place(new SpaceHealth(catalogue, Map.of()), led, led.keySet())
                 .encode());
         boolean changed = !catalogue.equals(before);
         for (var group : led.entrySet()) {

@@ -29,6 +29,7 @@ import meridian.store.shard.GroupReport;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,13 +48,15 @@ class PlannerTest {
     private final Planner planner = new Planner(
             new SpacesConfig(
                     15,
-                    16 << 20,
                     Duration.ofSeconds(1),
                     1,
                     Duration.ZERO,
                     Duration.ZERO,
                     64,
                     SPLIT_SIZE,
+                    1000,
+                    Duration.ofSeconds(30),
+                    Duration.ZERO,
                     ReplicaVerifier.Schedule.NEVER),
             time.ticker());
     private final List<Site> sites = new ArrayList<>();
@@ -62,6 +65,8 @@ class PlannerTest {
     private final Map<Integer, Long> sizes = new TreeMap<>();
     private Catalogue catalogue = Catalogue.decode(Bytes.EMPTY);
     private int copies;
+    private final Map<NodeId, DiskUsage> disks = new HashMap<>();
+    private final Map<Integer, Long> requests = new HashMap<>();
 
     private static Member member(NodeId node) {
         return new Member(node, 1, new Address(node.name(), 1), "", "", false);
@@ -92,8 +97,8 @@ class PlannerTest {
         List<Member> founders =
                 sites.stream().limit(3).map(site -> member(site.node())).toList();
         for (int number = 2; number < shards + 2; number++) {
-            catalogue = catalogue.with(new Group(
-                    number, 1, KeyRange.single(Bytes.utf8("k" + number)), "r" + number % regions, 0, founders));
+            catalogue = catalogue.with(
+                    new Group(number, 1, KeyRange.single(Bytes.utf8("k" + number)), "r" + number % regions, founders));
             voting.put(number, Member.voters(founders));
             sizes.put(number, random.between(SPLIT_SIZE / 2, SPLIT_SIZE));
         }
@@ -119,6 +124,7 @@ class PlannerTest {
 
     private Map<NodeId, NodeState> census() {
         Map<NodeId, NodeState> states = new TreeMap<>();
+        disks.forEach((node, disk) -> states.put(node, new NodeState(new HashMap<>(), Map.of(), 0, disk)));
         for (Group group : catalogue.assigned()) {
             List<Member> members =
                     voters(group).stream().map(PlannerTest::member).toList();
@@ -126,8 +132,21 @@ class PlannerTest {
             NodeId leader = leader(group);
             for (NodeId node : voters(group)) {
                 GroupReport report = new GroupReport(
-                        node, node.equals(leader), 1, 1, members, 1, 0, 0, List.of(), size, false, 0, false, 0);
-                states.computeIfAbsent(node, _ -> new NodeState(new HashMap<>(), Map.of(), 0))
+                        node,
+                        node.equals(leader),
+                        1,
+                        1,
+                        members,
+                        1,
+                        0,
+                        0,
+                        List.of(),
+                        size,
+                        false,
+                        0,
+                        false,
+                        node.equals(leader) ? requests.getOrDefault(group.number(), 0L) : 0);
+                states.computeIfAbsent(node, _ -> new NodeState(new HashMap<>(), Map.of(), 0, DiskUsage.UNKNOWN))
                         .groups()
                         .put(group.number(), new NodeState.Progress(1, 1, Proposer.Counts.NONE, Optional.of(report)));
             }
@@ -144,7 +163,8 @@ class PlannerTest {
         catalogue = planner.plan(
                 new Placer(sites, alive, lost, (_, _) -> Duration.ZERO),
                 new SpaceHealth(catalogue, census()),
-                Map.of());
+                Map.of(),
+                sites.stream().map(site -> member(site.node())).toList());
         assertThat(catalogue.assigned().stream()
                         .flatMap(group -> group.voters().stream()
                                 .filter(node -> !voters(group).contains(node))))
@@ -214,5 +234,50 @@ class PlannerTest {
         assertThat((double) settle()).isBetween((double) replicas, 1.5 * replicas);
         lost.clear();
         assertThat((double) settle()).isLessThan(1.5 * replicas);
+    }
+
+    @Test
+    void replicas_leave_a_disk_that_is_nearly_full_and_avoid_one_with_little_room() {
+        grow(6, 1);
+        create(12, 1);
+        disks.put(sites.get(0).node(), new DiskUsage(1L << 40, 3));
+        disks.put(sites.get(5).node(), new DiskUsage(1L << 40, 8));
+
+        settle();
+
+        assertThat(catalogue.replicasByNode())
+                .hasSize(4)
+                .doesNotContainKeys(sites.get(0).node(), sites.get(5).node());
+    }
+
+    @Test
+    void busy_shards_spread_over_the_nodes() {
+        grow(6, 1);
+        create(12, 1);
+        sizes.replaceAll((_, _) -> SPLIT_SIZE / 200);
+        settle();
+        List<Integer> busy = catalogue.assigned().stream()
+                .filter(group -> group.voters().contains(sites.getFirst().node()))
+                .map(Group::number)
+                .limit(2)
+                .toList();
+        busy.forEach(number -> requests.put(number, 2000L));
+
+        settle();
+
+        assertThat(planner.overloaded(catalogue)).extracting(Group::number).isEqualTo(busy);
+        assertThat(planner.overloaded(catalogue).stream().flatMap(group -> group.voters().stream()))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_split_that_a_limit_prevents_is_reported() {
+        grow(3, 1);
+        create(ModelCluster.CONFIG.replicasMax(), 1);
+        sizes.put(2, 2 * SPLIT_SIZE);
+
+        assertThat(new SpaceLimits(ModelCluster.CONFIG, catalogue).problems(new SpaceHealth(catalogue, census())))
+                .anyMatch(
+                        problem -> !problem.isAdvice() && problem.text().contains("would exceed spaces.replicas-max"));
     }
 }

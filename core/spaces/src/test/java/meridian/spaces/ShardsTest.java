@@ -19,9 +19,14 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
+import meridian.component.HttpException;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 import meridian.testcluster.ClusterBuilder;
@@ -205,6 +210,72 @@ class ShardsTest {
             assertThat(spaces.api().create(sharded("more").build()).join())
                     .asString()
                     .contains("would exceed spaces.replicas-max");
+        }
+    }
+
+    @Test
+    void small_shards_merge_without_a_failed_write_except_at_a_key_that_the_user_has_chosen() {
+        try (TestCluster cluster =
+                nodes(2).settings("spaces: {merge-after: 1s}").start()) {
+            TestSpaces spaces = new TestSpaces(cluster, 0);
+            Store store = primed(spaces.create(
+                    sharded("bank").setSurvive("none").setCopies(1).addSplitKeys(ByteString.copyFromUtf8("z"))));
+
+            List<Long> written = writeDuring(
+                    () -> {
+                        split(spaces, "bank", Bytes.EMPTY);
+                        // The shards 4 and 5 are the halves of shard 2.
+                        await(
+                                List.of(6, 3),
+                                () -> shards(cluster).stream()
+                                        .filter(shard -> shard.activity().isEmpty())
+                                        .map(SpaceStatus.Shard::number)
+                                        .toList());
+                    },
+                    store,
+                    "eu/ann",
+                    "us/bob");
+
+            assertThat(spaces.all("bank"))
+                    .extracting(KeyValue::version)
+                    .containsExactly(written.size() + 1L, written.size() + 1L);
+        }
+    }
+
+    @Test
+    void the_history_of_deleted_keys_expires() {
+        try (TestCluster cluster = nodes(1).settings("spaces: {history: 1s}").start()) {
+            Store store = primed(new TestSpaces(cluster, 0)
+                    .create(sharded("bank").setSurvive("none").setCopies(1)));
+
+            long deleted = HttpException.unless(
+                            store.transact(Transaction.of(new Operation.Delete(KeyRange.ALL, false))))
+                    .header()
+                    .revision();
+
+            await(true, () -> store.status().compactedRevision() > deleted);
+            await(0L, () -> shards(cluster).getFirst().bytes());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_busy_shard_splits_among_the_keys_that_are_requested() {
+        try (TestCluster cluster =
+                nodes(3).settings("spaces: {split-requests: 100}").start()) {
+            Store store = primed(new TestSpaces(cluster, 1).create(sharded("bank")));
+
+            await(
+                    "a split",
+                    () -> {
+                        IntStream.range(0, 200)
+                                .forEach(i -> HttpException.unless(
+                                        store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
+                        return shards(cluster);
+                    },
+                    shards -> shards.size() > 1);
+
+            assertThat(shards(cluster).get(1).start().toUtf8()).startsWith("hot/");
         }
     }
 }

@@ -1,5 +1,6 @@
 package meridian.store;
 
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
@@ -10,6 +11,7 @@ import meridian.base.Outcome;
 import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
+import meridian.store.apply.CatalogueRows;
 import meridian.store.log.ResultCodec;
 import meridian.store.log.StoreCodec;
 import meridian.store.log.StoreCommand;
@@ -57,13 +59,13 @@ public final class GroupControl {
     }
 
     /** As far as this node has applied it. */
-    public Bytes catalogue() {
+    public CatalogueRows catalogue() {
         return engine.machine.catalogue();
     }
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onCatalogueChange(Runnable listener) {
-        onChange(this::catalogue, listener);
+        onChange(() -> catalogue().version(), listener);
     }
 
     /** @param listener is called on the thread that applies the log, and must not block */
@@ -131,8 +133,8 @@ public final class GroupControl {
     }
 
     /** Compare-and-set; completes with false if the catalogue has changed. */
-    public CompletableFuture<Reply<Boolean>> changeCatalogue(Bytes expected, Bytes next) {
-        return store.submit(new StoreCommand.ChangeCatalogue(expected, next), ResultCodec.NUMBER)
+    public CompletableFuture<Reply<Boolean>> changeCatalogue(long expectedVersion, SortedMap<Bytes, Bytes> rows) {
+        return store.submit(new StoreCommand.ChangeCatalogue(expectedVersion, rows), ResultCodec.NUMBER)
                 .thenApply(reply -> reply.map(set -> set == 1));
     }
 

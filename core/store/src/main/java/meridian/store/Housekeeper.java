@@ -9,6 +9,7 @@ import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.store.log.FeatureLevel;
 import meridian.store.log.ResultCodec;
+import meridian.store.log.ShardCommand;
 import meridian.store.log.StoreCodec;
 import meridian.store.log.StoreCommand;
 import meridian.store.state.StoreMachine;
@@ -92,7 +93,9 @@ final class Housekeeper implements AutoCloseable {
         }
         threads.later(TICK, this::poll);
         Replicator.Status status = replicator.status();
-        if (status.role() == Role.LEADER && proposal.isDone()) {
+        if (status.role() == Role.LEADER
+                && proposal.isDone()
+                && !machine.shard().sealed()) {
             try (View view = machine.view()) {
                 keep(view, status.self());
             }
@@ -103,11 +106,26 @@ final class Housekeeper implements AutoCloseable {
         long target = compactionTarget(view.revision(), view.compactedRevision());
         if (view.quota() != config.quotaBytes()) {
             propose(new StoreCommand.SetQuota(self, config.quotaBytes()));
-        } else if (target > view.compactedRevision()) {
+
+        } else if (target > view.compactedRevision()
+                && (view.shard().range().isEmpty() || view.hasChangesUpTo(target))) {
             propose(new StoreCommand.Compact(target));
+        } else if (isIdleShard(view)) {
+            propose(new StoreCommand.Shard(new ShardCommand.Tick(revisionAt(clock.unixMillis()))));
         } else if (choosesLevel && view.state().featureLevel() == FeatureLevel.UNSET) {
             raiseFeatureLevel(view.state().featureLevel());
         }
+    }
+
+    /**
+     * The revision of an idle shard must follow the clock. Its last deletions could otherwise never be compacted, and after a merge its
+     * watchers would be behind the compacted revision of its neighbour.
+     */
+    private boolean isIdleShard(View view) {
+        Duration retention = config.compactionRetention();
+        return view.shard().range().isPresent()
+                && !retention.isZero()
+                && view.revision() < revisionAt(clock.unixMillis() - retention.toMillis() / 2);
     }
 
     private void raiseFeatureLevel(int current) {

@@ -24,12 +24,16 @@ public record StoreConfig(
                         "compaction-retention",
                         Kinds.PERIOD_OR_NONE,
                         "0s",
-                        "Auto-compaction: history older than this is removed; `0s` keeps it until a manual compaction."),
+                        "Auto-compaction: history older than this is removed; `0s` keeps it until a manual compaction. Sharded spaces use `spaces.history` instead."),
                 fields.value(
                         "quota-bytes",
                         Kinds.BYTES_OR_NONE,
                         "2GiB",
                         "Space quota for all keys and values; at the quota an alarm is raised and only deletes and compactions are accepted. `0` for no limit. The leader's value applies."));
+    }
+
+    public StoreConfig withRetention(Duration retention) {
+        return new StoreConfig(requests, reads, leases, watches, retention, quotaBytes);
     }
 
     public StoreConfig withQuota(long bytes) {

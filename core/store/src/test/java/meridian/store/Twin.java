@@ -120,7 +120,7 @@ public final class Twin {
     /** The bytes of all versions that can be read, or whose end can be watched. */
     long size() {
         return versions.stream()
-                .filter(version -> version.ended >= compacted)
+                .filter(version -> version.ended > compacted)
                 .mapToLong(version -> State.sizeOf(version.keyValue.key(), version.keyValue.value()))
                 .sum();
     }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import meridian.access.Caller;
 import meridian.base.Bytes;
@@ -264,6 +265,9 @@ class TwinTest {
             assertThat(reported)
                     .isEqualTo(twin.events(from).stream()
                             .filter(event -> range.contains(event.keyValue().key()))
+                            .map(event -> event.revision() == twin.compacted()
+                                    ? new WatchEvent(event.kind(), event.keyValue(), Optional.empty())
+                                    : event)
                             .toList());
         }
 

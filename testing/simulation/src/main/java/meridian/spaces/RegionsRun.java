@@ -149,13 +149,8 @@ final class RegionsRun implements Scenario.Run {
     private CompletableFuture<?> delete(CatalogueChanges changes) {
         Catalogue catalogue = changes.first().catalogue();
         CompletableFuture<Reply<Boolean>> deleted = mistake == Mistake.NAME_FREE_AT_ONCE
-                ? changes.first()
-                        .control()
-                        .changeCatalogue(
-                                catalogue.encode(),
-                                catalogue
-                                        .deleting(catalogue.space(PASSING).orElseThrow(), List.of())
-                                        .encode())
+                ? changes.replace(
+                        catalogue, catalogue.deleting(catalogue.space(PASSING).orElseThrow(), List.of()))
                 : changes.delete(PASSING);
         return deleted.thenAccept(reply -> simulation.note("delete " + PASSING + ": " + reply));
     }

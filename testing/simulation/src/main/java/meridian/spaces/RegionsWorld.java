@@ -157,20 +157,15 @@ final class RegionsWorld implements AutoCloseable {
                 Map<NodeId, Duration> trips = nodes().stream()
                         .filter(peer -> converse(id, peer))
                         .collect(Collectors.toMap(peer -> peer, _ -> Duration.ofMillis(1)));
-                Map<Integer, NodeState.Progress> progress = other.host.progress();
-                progress.replaceAll((_, each) -> new NodeState.Progress(
-                        each.incarnation(),
-                        each.applied(),
-                        each.proposer(),
-                        each.report().map(RegionsWorld::withoutSize)));
-                states.put(id, new NodeState(progress, trips, 0));
+                states.put(
+                        id, new NodeState(other.reported(other.host.progress(_ -> true)), trips, 0, DiskUsage.UNKNOWN));
             }
         });
         return states;
     }
 
     /** A real thread counts the size, so it would make runs differ. */
-    private static GroupReport withoutSize(GroupReport real) {
+    static GroupReport withoutSize(GroupReport real) {
         return new GroupReport(
                 real.node(),
                 real.leads(),

@@ -33,7 +33,7 @@ import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 
 /**
- * One run: {@link ShardClients} use a sharded space together with an unsharded one, while shards split and move, nodes crash, and one
+ * One run: {@link ShardClients} use a sharded space together with an unsharded one, while shards split, merge and move, nodes crash, and one
  * region after another fails.
  */
 final class ShardsRun implements Scenario.Run {
@@ -104,6 +104,8 @@ final class ShardsRun implements Scenario.Run {
             CompletableFuture<Boolean> read = clients.readAll(store(node));
             await(() -> Optional.of(node + " does not serve all keys").filter(_ -> !read.getNow(false)));
         }
+        // A further merge may have begun meanwhile.
+        await(this::leftover);
         List<WatchEvent> history = history();
         clients.require(history);
         for (ShardWatch watch : watches) {
@@ -164,7 +166,7 @@ final class ShardsRun implements Scenario.Run {
     private CompletableFuture<?> operate(NodeId node) {
         Bytes key = Bytes.utf8(randomness.pick(randomness.chance(0.5) ? ShardClients.ACCOUNTS : ShardClients.LISTS));
         SimulatedNode operator = world.node(node).orElseThrow();
-        return switch (randomness.nextInt(8)) {
+        return switch (randomness.nextInt(11)) {
             case 0 ->
                 operator.context
                         .changes()
@@ -180,6 +182,18 @@ final class ShardsRun implements Scenario.Run {
                 yield CompletableFuture.completedFuture(
                         (randomness.chance(0.5) || node.name().equals("n3") ? world.lost : world.draining).add(node));
             }
+            case 2, 3, 4 ->
+                operator.context
+                        .changes()
+                        .unsplit(
+                                ShardClients.SHARDED,
+                                randomness
+                                        .pick(operator.context
+                                                .first()
+                                                .catalogue()
+                                                .assigned())
+                                        .range()
+                                        .start());
             default ->
                 operator.placement.split(ShardClients.SHARDED, key).thenAccept(reply -> {
                     if (reply instanceof Reply.Done<Boolean>) {

@@ -1,16 +1,20 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import meridian.base.Clock;
 import meridian.base.Environment;
 import meridian.base.Invariant;
 import meridian.base.Machine;
 import meridian.base.Memo;
 import meridian.base.NodeId;
+import meridian.base.Outcome;
 import meridian.cluster.Site;
 import meridian.component.ReplicaVerifier;
 import meridian.raft.Member;
@@ -26,17 +30,19 @@ import meridian.testkit.SimulatedGroup;
 import meridian.testkit.Simulation;
 
 /** One life of a node's spaces component: the real host, reconcilers, placement and router, on simulated logs and threads. */
-final class SimulatedNode implements Replicas {
+final class SimulatedNode implements Replicas, Reports.Peers {
     private static final Duration JOIN_INTERVAL = Duration.ofMillis(500);
     private static final SpacesConfig CONFIG = new SpacesConfig(
             15,
-            16 << 20,
             Duration.ofMillis(250),
             1,
             Duration.ofMinutes(10),
             Duration.ofMinutes(10),
             64,
             4L << 30,
+            5000,
+            Duration.ofSeconds(1),
+            Duration.ofHours(1),
             ReplicaVerifier.Schedule.NEVER);
 
     final GroupContext context;
@@ -79,6 +85,7 @@ final class SimulatedNode implements Replicas {
                 first,
                 CONFIG,
                 () -> CompletableFuture.supplyAsync(() -> world.receivedBy(id()), threads.hub()),
+                new Reports(id(), this, simulation.ticker(), simulation.fork()),
                 router,
                 threads.hub(),
                 simulation.ticker());
@@ -90,6 +97,38 @@ final class SimulatedNode implements Replicas {
 
     NodeId id() {
         return self.node();
+    }
+
+    @Override
+    public Set<NodeId> alive() {
+        return world.nodes().stream()
+                .filter(node -> world.converse(id(), node))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> send(NodeId to, Reports.Update update) {
+        return world.call(
+                        this,
+                        to,
+                        Duration.ofMillis(1500),
+                        target -> CompletableFuture.completedFuture(
+                                new byte
+                                        [target.context.reports().receive(Reports.Update.decode(update.encode()))
+                                                ? 1
+                                                : 0]))
+                .thenApply(
+                        outcome -> outcome instanceof Outcome.Applied<byte[]>(byte[] accepted) && accepted.length > 0);
+    }
+
+    @Override
+    public Map<Integer, NodeState.Progress> reported(Map<Integer, NodeState.Progress> progress) {
+        progress.replaceAll((_, each) -> new NodeState.Progress(
+                each.incarnation(),
+                each.applied(),
+                each.proposer(),
+                each.report().map(RegionsWorld::withoutSize)));
+        return progress;
     }
 
     private void stepAfter(Duration pause) {
@@ -108,7 +147,7 @@ final class SimulatedNode implements Replicas {
         CompletableFuture<?> step = first.control().store().group().role() == Role.LEADER
                 ? placement.step(new Placer(
                         first.stayingSites(first.catalogue()),
-                        world.receivedBy(id()).keySet(),
+                        alive(),
                         first.lost().get(),
                         (_, _) -> Duration.ZERO))
                 : CompletableFuture.completedFuture(true);
@@ -130,20 +169,23 @@ final class SimulatedNode implements Replicas {
     }
 
     @Override
-    public Opening open(Space space, Group group, Optional<StoreMachine> parent) {
+    public Opening open(Space space, Group group, List<StoreMachine> parents) {
         return new Opening(
                 CompletableFuture.supplyAsync(
-                        () -> new RaftSpace(group.number(), Optional.of(replica(space, group, parent)), context),
+                        () -> new RaftSpace(group.number(), Optional.of(replica(space, group, parents)), context),
                         threads.hub()),
                 () -> {});
     }
 
-    private Replica replica(Space space, Group group, Optional<StoreMachine> parent) {
+    private Replica replica(Space space, Group group, List<StoreMachine> parents) {
         GroupStores stores =
-                world.group(group.number(), group.founders(), context.first().limits(space));
+                world.group(group.number(), group.founders(), context.first().limits(space, CONFIG));
         boolean founds = founds(group);
         if (founds && space.replication().sharded()) {
-            stores.found(id(), new StoreMachine.Seed(group.range(), parent));
+            stores.found(id(), new StoreMachine.Seed(group.range(), parents));
+            if (group.isMerged()) {
+                simulation.fault("replicas merged");
+            }
         }
         long incarnation = folders.incarnations.computeIfAbsent(
                 group.number(), _ -> founds ? self.incarnation() : simulation.events());

@@ -38,12 +38,13 @@ class RegionsSimulationTest {
 
     @Test
     @Tag("long")
-    void transactions_across_shards_are_strictly_serializable_while_shards_split_and_move() {
+    void transactions_across_shards_are_strictly_serializable_while_shards_split_merge_and_move() {
         Trial.Report report = Seeds.of(3).stream()
                 .map(trial(SpacesScenarios.SHARDS)::run)
                 .reduce(Trial.Report.NOTHING, Trial.Report::plus);
 
-        assertThat(report.faults().keySet()).contains("shard split", "replica moved", "replica retired");
+        assertThat(report.faults().keySet())
+                .contains("shard split", "replicas merged", "replica moved", "replica retired");
     }
 
     private Trial trial(Scenario scenario) {

@@ -51,6 +51,7 @@ public abstract class SpaceCommand extends RemoteCommand {
                         .examples("set", "--read-leases", "--no-read-leases")
                         .with(
                                 CommandEntry.of("split", () -> new SplitCommand()),
+                                CommandEntry.of("unsplit", () -> new UnsplitCommand()),
                                 CommandEntry.of("move", () -> new MoveCommand())));
     }
 

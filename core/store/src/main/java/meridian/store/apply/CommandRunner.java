@@ -2,6 +2,7 @@ package meridian.store.apply;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.AccessOverlay;
@@ -108,8 +109,8 @@ public final class CommandRunner {
                 respond(ResultCodec.UNSTARTED, done(counters.forgetMember(peer)));
             case StoreCommand.RaiseFeatureLevel(int level) ->
                 respond(ResultCodec.NUMBER, done((long) counters.raiseFeatureLevel(level)));
-            case StoreCommand.ChangeCatalogue(Bytes expected, Bytes next) ->
-                respond(ResultCodec.NUMBER, done(counters.changeCatalogue(expected, next) ? 1L : 0L));
+            case StoreCommand.ChangeCatalogue(long expectedVersion, SortedMap<Bytes, Bytes> rows) ->
+                respond(ResultCodec.NUMBER, done(counters.changeCatalogue(expectedVersion, rows) ? 1L : 0L));
             case StoreCommand.AdoptAccess(Access other) -> respond(ResultCodec.NUMBER, done(access.adopt(other)));
             case StoreCommand.ChangeAccess(AccessChange change) -> respond(ResultCodec.NUMBER, changeAccess(change));
             case StoreCommand.OnBehalf(Caller caller, StoreCommand inner) -> runFor(caller, inner);
@@ -188,7 +189,7 @@ public final class CommandRunner {
             return new Reply.Refused<>(new StoreError.Locked(0));
         }
         // A shard writes into the past, so its freed bytes are counted when they are removed.
-        counters.compact(revision, shard.now().range().isPresent() ? 0 : overlay.deadBefore(revision));
+        counters.compact(revision, shard.now().range().isPresent() ? 0 : overlay.deadUpTo(revision));
         return done(revision);
     }
 

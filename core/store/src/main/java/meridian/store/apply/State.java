@@ -29,7 +29,7 @@ import meridian.store.rocks.Version;
  * @param lastSession the id of the last opened session: later ids must be greater
  * @param quotaNode the node the quota comes from; empty while there is none
  * @param featureLevel see {@link FeatureLevel}
- * @param catalogue of regions and spaces, opaque to the store. It has its own row
+ * @param catalogue has rows of its own
  */
 public record State(
         Position applied,
@@ -45,14 +45,14 @@ public record State(
         List<Store.Alarm> alarms,
         List<UnstartedMember> unstarted,
         int featureLevel,
-        Bytes catalogue) {
+        CatalogueRows catalogue) {
     /** Before the first entry. */
     public static final State EMPTY = new State(
-            Position.START, 1, 0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), FeatureLevel.UNSET, Bytes.EMPTY);
+            Position.START, 1, 0, 0, 0, 0, 0, 0, 0, "", List.of(), List.of(), FeatureLevel.UNSET, CatalogueRows.EMPTY);
 
     private static final byte[] KEY = {'s'};
-    private static final byte[] CATALOGUE = {'c'};
-    private static final int VERSION = 1;
+
+    private static final int VERSION = 2;
     /** Approximate per-version overhead besides key and value. */
     private static final long OVERHEAD_BYTES = 64;
 
@@ -74,7 +74,9 @@ public record State(
         return written - reclaimed;
     }
 
-    public State at(Position position) {
+    public State at(Position position) { return with(position, catalogue); }
+
+private State with(Position position, CatalogueRows rows) {
         return new State(
                 position,
                 revision,
@@ -88,15 +90,13 @@ public record State(
                 quotaNode,
                 alarms,
                 unstarted,
-                featureLevel,
-                catalogue);
+                featureLevel, rows);
     }
 
     public static State read(Stored stored) {
-        Bytes catalogue =
-                stored.row(ColumnFamily.META, CATALOGUE).map(Bytes::wrap).orElse(Bytes.EMPTY);
+
         return stored.row(ColumnFamily.META, KEY)
-                .map(row -> decode(row, catalogue))
+                .map(State::decode).map(state -> state.with(state.applied, CatalogueRows.read(stored)))
                 .orElse(EMPTY);
     }
 
@@ -106,9 +106,7 @@ public record State(
     }
 
     public void write(BatchBuilder batch, State before) {
-        if (!catalogue.equals(before.catalogue)) {
-            batch.put(ColumnFamily.META, CATALOGUE, catalogue.array());
-        }
+        catalogue.write(batch, before.catalogue);
         batch.put(ColumnFamily.META, KEY, encode());
     }
 
@@ -133,11 +131,10 @@ public record State(
         return writer.toArray();
     }
 
-    static State decode(byte[] row) {
-        return decode(row, Bytes.EMPTY);
-    }
 
-    static State decode(byte[] row, Bytes catalogue) {
+
+    /** Returns the state without its catalogue. */
+static State decode(byte[] row) {
         ByteReader reader = new ByteReader(row);
         int version = reader.u8();
         if (version != VERSION) {
@@ -156,7 +153,6 @@ public record State(
                 reader.text(),
                 reader.list(() -> StoreCodec.readAlarm(reader)),
                 ResultCodec.readUnstarted(reader),
-                reader.number(),
-                catalogue);
+                reader.number(), CatalogueRows.EMPTY);
     }
 }

@@ -3,6 +3,7 @@ package meridian.store.apply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Address;
@@ -16,7 +17,7 @@ import meridian.store.rocks.Version;
 /** The numbers of a {@link State} while an entry changes them. */
 public final class StateCounters {
     /** Includes started members: their reservations are deleted when they are removed. */
-    public static final int PLACES_MAX = 64;
+    public static final int PLACES_MAX = 128;
 
     private final State before;
     private long revision;
@@ -31,7 +32,7 @@ public final class StateCounters {
     private final List<Store.Alarm> alarms;
     private List<UnstartedMember> unstarted;
     private int featureLevel;
-    private Bytes catalogue;
+    private CatalogueRows catalogue;
     private long[] deadAfter = new long[16];
     private int changes;
 
@@ -77,6 +78,13 @@ public final class StateCounters {
 
     void raiseRevision(long to) {
         revision = Math.max(revision, to);
+    }
+
+    /** Raises the numbers that must not go back when this state replaces that of a merged shard. */
+    public void continueAfter(State parent) {
+        raiseRevision(parent.revision());
+        raiseFeatureLevel(parent.featureLevel());
+        compacted = Math.max(compacted, parent.compacted());
     }
 
     /** Drops what belongs to the group rather than to its keys. */
@@ -194,10 +202,10 @@ public final class StateCounters {
         alarms.remove(alarm);
     }
 
-    boolean changeCatalogue(Bytes expected, Bytes next) {
-        boolean unchanged = catalogue.equals(expected);
+    boolean changeCatalogue(long expectedVersion, Map<Bytes, Bytes> rows) {
+        boolean unchanged = catalogue.version() == expectedVersion;
         if (unchanged) {
-            catalogue = next;
+            catalogue = catalogue.with(rows);
         }
         return unchanged;
     }

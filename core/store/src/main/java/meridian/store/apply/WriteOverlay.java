@@ -252,6 +252,17 @@ public final class WriteOverlay implements Values, AutoCloseable {
         return count;
     }
 
+    /** Records a deletion of another store, even if the deleted version has been compacted there. Watches still read it. */
+    public void importDeletion(Bytes key) {
+        if (delete(key).isEmpty()) {
+            change(
+                    slot(key),
+                    WatchEvent.Kind.DELETE,
+                    new KeyValue(key, Bytes.EMPTY, 0, writing, 0, 0),
+                    Optional.empty());
+        }
+    }
+
     /** A deletion reads its keys in pages, because a cursor must not be open while the overlay changes. */
     private List<Version> firstVersions(KeyRange range) {
         List<Version> page = new ArrayList<>();
@@ -329,21 +340,21 @@ public final class WriteOverlay implements Values, AutoCloseable {
     }
 
     /**
-     * Returns the size of all versions superseded before the revision, which a compaction there frees. The last change before it
+     * Returns the size of all versions superseded up to the revision, which a compaction there frees. The last change up to it
      * records this, unless it is so old that the previous compaction has counted and perhaps removed it.
      */
-    long deadBefore(long revision) {
+    long deadUpTo(long revision) {
         Invariant.check(revision <= counters.revision(), "revision %d is a future revision", revision);
         for (int i = events.size() - 1; i >= 0; i--) {
-            if (events.get(i).revision() < revision) {
+            if (events.get(i).revision() <= revision) {
                 return counters.deadAfter(i);
             }
         }
         byte[] from = Rows.changeKey(counters.compacted(), 0);
-        byte[] to = Rows.changeKey(revision, 0);
+        byte[] to = Rows.changeKey(revision + 1, 0);
         try (Scan scan = stored.scan(ColumnFamily.CHANGES, from, to)) {
             scan.seekBack(to);
-            boolean counts = scan.isValid() && Rows.changeRevision(scan.key()) >= counters.compacted();
+            boolean counts = scan.isValid() && Rows.changeRevision(scan.key()) > counters.compacted();
             return counts ? Rows.change(scan.key(), scan.value()).deadBytes() : counters.reclaimed();
         }
     }

@@ -2,6 +2,8 @@ package meridian.store.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.AccessCodec;
@@ -76,8 +78,10 @@ public final class StoreCodec {
                 writer.u8(FORGET_MEMBER).text(peer.toString());
             case StoreCommand.RaiseFeatureLevel(int level) ->
                 writer.u8(RAISE_FEATURE_LEVEL).varint(level);
-            case StoreCommand.ChangeCatalogue(Bytes expected, Bytes next) ->
-                writer.u8(CHANGE_CATALOGUE).bytes(expected).bytes(next);
+            case StoreCommand.ChangeCatalogue(long expectedVersion, SortedMap<Bytes, Bytes> rows) ->
+                writer.u8(CHANGE_CATALOGUE)
+                        .varint(expectedVersion)
+                        .list(rows.entrySet(), row -> writer.bytes(row.getKey()).bytes(row.getValue()));
             case StoreCommand.AdoptAccess(Access access) -> AccessCodec.writeAll(writer.u8(ADOPT_ACCESS), access);
             case StoreCommand.ChangeAccess(AccessChange change) ->
                 AccessCodec.writeChange(writer.u8(CHANGE_ACCESS), change);
@@ -118,7 +122,7 @@ public final class StoreCodec {
             case ADD_MEMBER -> new StoreCommand.AddMember(readUnstarted(reader));
             case FORGET_MEMBER -> new StoreCommand.ForgetMember(readAddress(reader));
             case RAISE_FEATURE_LEVEL -> new StoreCommand.RaiseFeatureLevel((int) reader.varint());
-            case CHANGE_CATALOGUE -> new StoreCommand.ChangeCatalogue(reader.bytes(), reader.bytes());
+            case CHANGE_CATALOGUE -> new StoreCommand.ChangeCatalogue(reader.varint(), readRows(reader));
             case ADOPT_ACCESS -> new StoreCommand.AdoptAccess(AccessCodec.readAll(reader));
             case CHANGE_ACCESS -> new StoreCommand.ChangeAccess(AccessCodec.readChange(reader));
             case SHARD -> new StoreCommand.Shard(ShardCodec.read(reader));
@@ -215,5 +219,13 @@ public final class StoreCodec {
         } catch (IllegalArgumentException e) {
             throw new Malformed("'" + name + "' where a node id was expected");
         }
+    }
+
+    public static SortedMap<Bytes, Bytes> readRows(ByteReader reader) {
+        SortedMap<Bytes, Bytes> rows = new TreeMap<>();
+        for (int left = reader.count(); left > 0; left--) {
+            rows.put(reader.bytes(), reader.bytes());
+        }
+        return rows;
     }
 }

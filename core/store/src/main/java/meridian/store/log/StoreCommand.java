@@ -1,6 +1,7 @@
 package meridian.store.log;
 
 import java.util.List;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessChange;
@@ -70,8 +71,8 @@ public sealed interface StoreCommand {
     /** Returns the access revision. */
     record ChangeAccess(AccessChange change) implements StoreCommand {}
 
-    /** Compare-and-set of the catalogue of regions and spaces. Returns 1 if it was set, otherwise 0. */
-    record ChangeCatalogue(Bytes expected, Bytes next) implements StoreCommand {}
+    /** Changes rows of the catalogue if it has that version, and then returns 1, otherwise 0. An empty value deletes its row. */
+    record ChangeCatalogue(long expectedVersion, SortedMap<Bytes, Bytes> rows) implements StoreCommand {}
 
     /** Copies the users and roles into a space's group, unless it has newer ones. Returns the access revision. */
     record AdoptAccess(Access access) implements StoreCommand {}

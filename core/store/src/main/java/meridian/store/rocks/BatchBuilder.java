@@ -58,7 +58,7 @@ public final class BatchBuilder {
     }
 
     /** Deletes all rows from {@code from} up to but not including {@code to}. */
-    void deleteRange(ColumnFamily family, byte[] from, byte[] to) {
+    public void deleteRange(ColumnFamily family, byte[] from, byte[] to) {
         begin(RANGE_DELETION, family, from.length + to.length);
         string(from, NOTHING);
         string(to, NOTHING);

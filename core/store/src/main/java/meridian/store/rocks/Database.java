@@ -79,7 +79,9 @@ public final class Database {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB rocks = RocksDB.open(tuning.database(), folder.toString(), descriptors, handles);
-            return new Database(folder, config, tuning, rocks, handles, whenClosed);
+            Database opened = new Database(folder, config, tuning, rocks, handles, whenClosed);
+            tuning.memory().add(opened);
+            return opened;
         } catch (RocksDBException e) {
             tuning.close();
             throw damageOr("opening", folder, e);
@@ -119,6 +121,7 @@ public final class Database {
     }
 
     private void close() {
+        tuning.memory().remove(this);
         families.forEach(ColumnFamilyHandle::close);
         rocks.close();
         withoutLog.close();
@@ -163,6 +166,7 @@ public final class Database {
     public void write(BatchBuilder builder) {
         try (WriteBatch batch = new WriteBatch(builder.toArray())) {
             rocks.write(withoutLog, batch);
+            tuning.memory().wrote(builder.length());
         } catch (RocksDBException e) {
             throw failure("writing", e);
         }
@@ -179,11 +183,29 @@ public final class Database {
 
     /** Flushes all memtables atomically across families. Blocks; writes continue. */
     public void flush() {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
+        flush(true);
+    }
+
+    private void flush(boolean waits) {
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(waits).setAllowWriteStall(true)) {
             rocks.flush(options, families);
         } catch (RocksDBException e) {
             throw failure("flushing", e);
         }
+    }
+
+    void startFlush() {
+        flush(false);
+    }
+
+    /** Returns the size of the write buffers that are not being flushed. */
+    long bufferedBytes() {
+        return property("rocksdb.cur-size-active-mem-table");
+    }
+
+    /** Returns the size of the files that have the rows. */
+    public long tableBytes() {
+        return property("rocksdb.live-sst-files-size");
     }
 
     /** Links all files, as they are now, into a folder that must not exist yet. */
@@ -233,6 +255,13 @@ public final class Database {
 
     private ColumnFamilyHandle handle(ColumnFamily family) {
         return families.get(BatchBuilder.place(family));
+    }
+
+    /** Returns whether a read or a write has failed because RocksDB has met a corrupt file. */
+    public static boolean isDueToDamage(UncheckedIOException failure) {
+        return failure.getCause() instanceof IOException cause
+                && cause.getCause() instanceof RocksDBException e
+                && isDamage(e);
     }
 
     static RuntimeException damageOr(String action, Path folder, RocksDBException e) {

@@ -10,7 +10,6 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
-import org.rocksdb.HyperClockCache;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.RocksDB;
 
@@ -27,23 +26,24 @@ final class RocksSettings implements AutoCloseable {
     private static final double HASH_UTILIZATION = 0.75;
     private static final double BLOOM_BITS_PER_KEY = 10;
     private static final int LEVEL0_FILES = 8;
-    private static final int SHARDS_BY_SIZE = -1;
+    private static final long BUFFER_BYTES_MAX = 64 * MEGABYTE;
 
+    private final SharedMemory memory;
     private final Cache cache;
     private final BloomFilter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
     private final DBOptions database;
     private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
 
     RocksSettings(StorageConfig config) {
-        // Lookups are lock-free, which also helps the apply thread: it reads a row for every put.
-        this.cache = new HyperClockCache(config.blockCacheBytes(), 0, SHARDS_BY_SIZE, false);
+        this.memory = config.memory();
+        this.cache = memory.holdCache();
         this.database = new DBOptions()
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 // One entry changes several families: a crash must not keep half of it. With RocksDB's own log off,
                 // only flushing all families at the same point guarantees that.
                 .setAtomicFlush(true)
-                .setDbWriteBufferSize(config.writeBufferBytes())
+                .setDbWriteBufferSize(Math.min(config.writeBufferBytes(), BUFFER_BYTES_MAX))
                 .setMaxBackgroundJobs(config.backgroundJobs())
                 // The seal covers a manifest from its beginning, so the manifest must not be rotated at run time.
                 .setMaxManifestFileSize(Long.MAX_VALUE)
@@ -54,6 +54,8 @@ final class RocksSettings implements AutoCloseable {
                 // Spreads the disk's work, so that the log's fsync does not wait behind a burst of ours.
                 .setBytesPerSync(MEGABYTE)
                 .setSkipStatsUpdateOnDbOpen(true)
+                // A node has many databases, and each would reserve 4 MiB for its manifest.
+                .setManifestPreallocationSize(0)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -62,6 +64,10 @@ final class RocksSettings implements AutoCloseable {
         for (ColumnFamily family : ColumnFamily.values()) {
             families.put(family, family(family, config));
         }
+    }
+
+    SharedMemory memory() {
+        return memory;
     }
 
     DBOptions database() {
@@ -80,7 +86,7 @@ final class RocksSettings implements AutoCloseable {
         ColumnFamilyOptions options = new ColumnFamilyOptions()
                 .setTableFormatConfig(family == ColumnFamily.LATEST ? pointTable() : table())
                 // The limit across all families applies; this one only must not be lower.
-                .setWriteBufferSize(config.writeBufferBytes())
+                .setWriteBufferSize(Math.min(config.writeBufferBytes(), BUFFER_BYTES_MAX))
                 .setMaxWriteBufferNumber(4)
                 // Levels near the top are rewritten soon: compressing them costs more than it saves.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
@@ -92,7 +98,7 @@ final class RocksSettings implements AutoCloseable {
                 .setMaxBytesForLevelBase(256 * MEGABYTE);
         if (family == ColumnFamily.LATEST) {
             // Every put looks up its key: Bloom filters let most memtables and files reject it immediately.
-            options.setMemtablePrefixBloomSizeRatio(0.05).setMemtableWholeKeyFiltering(true);
+            options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
         }
         return options;
     }
@@ -123,6 +129,6 @@ final class RocksSettings implements AutoCloseable {
         families.values().forEach(ColumnFamilyOptions::close);
         database.close();
         bloom.close();
-        cache.close();
+        memory.releaseCache();
     }
 }

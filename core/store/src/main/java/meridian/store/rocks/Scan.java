@@ -58,6 +58,11 @@ public final class Scan implements AutoCloseable {
         poll();
     }
 
+    void seekLast() {
+        iterator.seekToLast();
+        poll();
+    }
+
     private void poll() {
         valid = iterator.isValid();
         if (!valid) {

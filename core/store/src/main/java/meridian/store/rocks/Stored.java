@@ -1,6 +1,7 @@
 package meridian.store.rocks;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
@@ -131,7 +132,32 @@ public final class Stored implements Values, AutoCloseable {
 
     /** A large scan that does not evict other entries from the cache. */
     public Scan sweep(ColumnFamily family) {
-        return database.scan(family, newOptions().setFillCache(false), new byte[0], new byte[0]);
+        return sweep(family, new byte[0], new byte[0]);
+    }
+
+    public Scan sweep(ColumnFamily family, byte[] from, byte[] to) {
+        return database.scan(family, newOptions().setFillCache(false), from, to);
+    }
+
+    /** Deletes the keys outside the range and their history, with range deletions. Their changes remain. */
+    public void deleteOutside(KeyRange range, BatchBuilder batch) {
+        deleteOutside(ColumnFamily.LATEST, range.start().array(), range.end().array(), batch);
+        deleteOutside(ColumnFamily.HISTORY, Rows.historyFrom(range.start()), Rows.historyFrom(range.end()), batch);
+    }
+
+    private void deleteOutside(ColumnFamily family, byte[] from, byte[] to, BatchBuilder batch) {
+        try (Scan scan = sweep(family)) {
+            if (!scan.isValid()) {
+                return;
+            }
+            if (Arrays.compareUnsigned(scan.key(), from) < 0) {
+                batch.deleteRange(family, scan.key(), from);
+            }
+            scan.seekLast();
+            if (to.length > 0 && Arrays.compareUnsigned(scan.key(), to) >= 0) {
+                batch.deleteRange(family, to, Bytes.wrap(scan.key()).successor().array());
+            }
+        }
     }
 
     @Override

@@ -70,7 +70,7 @@ final class Call {
         return Replies.unavailable(
                 isCanceled.getAsBoolean()
                         ? "the request was canceled"
-                        : "the keys are locked by a transaction or a split");
+                        : "the keys are locked by a transaction, a split or a merge");
     }
 
     <T> CompletableFuture<Reply<T>> repeat(

@@ -9,6 +9,7 @@ import meridian.access.Access;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.base.NodeId;
 import meridian.base.Urgency;
 import meridian.raft.Member;
 import meridian.store.Freshness;
@@ -58,6 +59,11 @@ public record GroupAdmin(Router router) {
     /** Empty for a shard that no key divides. */
     public CompletableFuture<Reply<Optional<Bytes>>> median(int group) {
         return call().retry(() -> router.client(group).query(Caller.NODE, Freshness.LINEARIZABLE, new Query.Median()));
+    }
+
+    /** Returns a key that divides the recent requests to one replica, if there is one. */
+    public CompletableFuture<Reply<Optional<Bytes>>> requestMedian(int group, NodeId node) {
+        return router.client(group).query(node, Caller.NODE, Freshness.ANY, new Query.RequestMedian());
     }
 
     /** @param replicas for each group, one that has all changes up to the revision */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import meridian.access.Caller;
@@ -39,6 +40,7 @@ final class GroupClient {
     private final Map<NodeId, Long> failedAt = new ConcurrentHashMap<>();
     private final AtomicReference<PendingTick> tick =
             new AtomicReference<>(new PendingTick(0, Replies.done(0L, Reply.Header.NONE)));
+    private final AtomicBoolean checkingSeal = new AtomicBoolean();
     private volatile boolean sealed;
 
     private record PendingTick(long revision, CompletableFuture<Reply<Long>> reply) {}
@@ -50,6 +52,14 @@ final class GroupClient {
     }
 
     boolean isSealed() {
+        return sealed;
+    }
+
+    /** Returns whether the group is known to be sealed. If not, it asks the group, so that a later call knows. */
+    boolean checkSealed() {
+        if (!sealed && checkingSeal.compareAndSet(false, true)) {
+            query(Caller.NODE, Freshness.ANY, new Query.Describe(1)).whenComplete((_, _) -> checkingSeal.set(false));
+        }
         return sealed;
     }
 
@@ -94,7 +104,10 @@ final class GroupClient {
         if (router.layout().isRetired(number)) {
             return Replies.refused(new StoreError.Sealed());
         }
-        NodeId node = choose(freshness.equals(Freshness.LINEARIZABLE));
+        return query(choose(freshness.equals(Freshness.LINEARIZABLE)), caller, freshness, query);
+    }
+
+    <T> CompletableFuture<Reply<T>> query(NodeId node, Caller caller, Freshness freshness, Query<T> query) {
         CompletableFuture<Reply<T>> attempt = node.equals(router.self)
                 ? router.replica(number)
                         .map(replica -> replica.query(caller, freshness, query))

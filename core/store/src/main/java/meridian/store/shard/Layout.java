@@ -30,9 +30,16 @@ public record Layout(Map<String, Keyspace> spaces, Map<Integer, Group> groups, i
     /**
      * @param nodes those that may have a replica
      * @param sealed false while that is not certain
-     * @param children of a shard that is being split
+     * @param children replace it in a split or a merge
+     * @param parents must all be sealed before it starts
      */
-    public record Group(int number, KeyRange range, List<NodeId> nodes, boolean sealed, List<Group> children) {}
+    public record Group(
+            int number,
+            KeyRange range,
+            List<NodeId> nodes,
+            boolean sealed,
+            List<Group> children,
+            List<Integer> parents) {}
 
     /** Differs from a group that is not listed yet: a retired one has neither locks nor decisions. */
     boolean isRetired(int group) {

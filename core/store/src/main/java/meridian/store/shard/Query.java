@@ -50,4 +50,6 @@ sealed interface Query<T> {
     record Describe(long closed) implements Query<GroupReport> {}
 
     record Median() implements Query<Optional<Bytes>> {}
+
+    record RequestMedian() implements Query<Optional<Bytes>> {}
 }

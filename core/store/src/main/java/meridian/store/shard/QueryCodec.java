@@ -104,7 +104,7 @@ final class QueryCodec {
                     case Query.Leases _ -> ResultCodec.NUMBER.list();
                     case Query.MayUse _ -> new Of<Boolean>(ByteWriter::bool, ByteReader::bool);
                     case Query.Describe _ -> new Of<GroupReport>((out, report) -> report.write(out), GroupReport::read);
-                    case Query.Median _ -> KEY.optional();
+                    case Query.Median _, Query.RequestMedian _ -> KEY.optional();
                 };
     }
 
@@ -133,6 +133,7 @@ final class QueryCodec {
                 RANGE.write(out.u8(10).text(use.action().name()), use.range()).u64(use.lease());
             case Query.Describe(long closed) -> out.u8(11).varint(closed);
             case Query.Median() -> out.u8(12);
+            case Query.RequestMedian() -> out.u8(13);
         }
     }
 
@@ -153,6 +154,7 @@ final class QueryCodec {
             case 10 -> new Query.MayUse(Permission.Action.valueOf(in.text()), RANGE.read(in), in.u64());
             case 11 -> new Query.Describe(in.varint());
             case 12 -> new Query.Median();
+            case 13 -> new Query.RequestMedian();
             default -> throw new ByteReader.Malformed("an unknown query " + tag);
         };
     }

@@ -32,6 +32,7 @@ import meridian.store.Threads;
 import meridian.store.Transaction;
 import meridian.store.apply.ShardState;
 import meridian.store.log.Part;
+import meridian.store.log.StoreCodec;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 
@@ -49,6 +50,7 @@ public final class ReplicaServer implements AutoCloseable {
     private final Ticker ticker;
     private final ChangePolls polls;
     private final LongAdder requests = new LongAdder();
+    private final RequestSample sample = new RequestSample();
 
     /** How to end each unfinished request. A log that is closed may never complete it. */
     private final Set<Runnable> unfinished = Collections.synchronizedSet(new LinkedHashSet<>());
@@ -74,6 +76,7 @@ public final class ReplicaServer implements AutoCloseable {
 
     CompletableFuture<Outcome<Replicator.Applied>> submit(Command command, Urgency urgency) {
         requests.increment();
+        sample.add(() -> RequestSample.keysOf(StoreCodec.decode(command.body())));
         return untilClosed(log.submit(command, urgency), Outcome.unknown(CLOSED));
     }
 
@@ -91,6 +94,7 @@ public final class ReplicaServer implements AutoCloseable {
 
     @SuppressWarnings("unchecked") // Each case has the query's own result type.
     <T> CompletableFuture<Reply<T>> query(Caller caller, Freshness freshness, Query<T> query) {
+        sample.add(() -> RequestSample.keysOf(query));
         CompletableFuture<?> reply =
                 switch (query) {
                     case Query.Range(RangeQuery range) ->
@@ -123,6 +127,7 @@ public final class ReplicaServer implements AutoCloseable {
                     case Query.MayUse use -> store.as(caller).mayUse(use.action(), use.range(), use.lease());
                     case Query.Describe(long closed) -> reader.read(freshness, false, view -> describe(view, closed));
                     case Query.Median() -> read(freshness, false, view -> done(view, view.median()));
+                    case Query.RequestMedian() -> read(freshness, false, view -> done(view, sample.median()));
                 };
         return untilClosed((CompletableFuture<Reply<T>>) reply, Replies.unavailable(CLOSED));
     }

@@ -158,16 +158,33 @@ public final class Router implements AutoCloseable {
         for (Layout.Group group : groups) {
             if (group.range().contains(range.start())
                     || range.contains(group.range().start())) {
-                if (!group.children().isEmpty()
-                        && (group.sealed() || client(group.number()).isSealed())) {
-                    route(group.children(), range, pieces);
+                if (!group.children().isEmpty() && isReplaced(group)) {
+                    route(group.children(), range.intersect(group.range()), pieces);
                 } else {
-                    pieces.add(new Piece(client(group.number()), range.intersect(group.range())));
+                    append(client(group.number()), range.intersect(group.range()), pieces);
                 }
             } else if (group.range().start().compareTo(range.start()) > 0) {
                 return;
             }
         }
+    }
+
+    /**
+     * Returns whether the children have the keys of a shard. The child of a merge must not be used before both parents are sealed: a
+     * transaction could hold a lock in one parent and wait for the child, which waits for that lock.
+     */
+    private boolean isReplaced(Layout.Group group) {
+        return group.sealed()
+                || (client(group.number()).isSealed()
+                        && group.children().getFirst().parents().stream()
+                                .allMatch(parent -> client(parent).checkSealed()));
+    }
+
+    /** Both parents of a merge lead to the same child, which gets one piece. */
+    private static void append(GroupClient group, KeyRange range, List<Piece> pieces) {
+        boolean continues = !pieces.isEmpty() && pieces.getLast().group() == group;
+        pieces.add(new Piece(
+                group, continues ? new KeyRange(pieces.removeLast().range().start(), range.end()) : range));
     }
 
     /** The greatest revision that a group has reported to this node. Its later writes to shards get greater ones. */

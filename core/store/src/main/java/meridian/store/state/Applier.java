@@ -3,6 +3,7 @@ package meridian.store.state;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AccessOverlay;
 import meridian.base.Bytes;
@@ -94,10 +95,35 @@ final class Applier implements AutoCloseable {
                 batch.delete(ColumnFamily.SESSIONS, scan.key());
             }
         }
+        stored.deleteOutside(range, batch);
         StateCounters counters = new StateCounters(state);
         counters.leaveGroup();
         resetShard(Optional.of(range), counters.state(FOUNDED), batch);
         sessions = DedupSessions.read(stored);
+    }
+
+    /**
+     * Turns an empty state into the first state of a shard that replaces two sealed ones. Their changes are written again, because both may
+     * have used the same revision and sequence number. The result is the same on all replicas.
+     */
+    void merge(KeyRange range, View lower, View upper) {
+        Invariant.check(
+                lower.shard().sealed() && upper.shard().sealed(), "a shard would start from a state that can change");
+        long compacted = Math.max(lower.compactedRevision(), upper.compactedRevision());
+        try (RetainedChanges one = lower.retainedChanges(compacted);
+                RetainedChanges other = upper.retainedChanges(compacted)) {
+            Stream.generate(() -> RetainedChanges.nextBatch(one, other))
+                    .takeWhile(changes -> !changes.isEmpty())
+                    .forEach(changes -> load(new Position(1, state.applied().index() + 1), changes));
+        }
+        BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
+        Access newer = lower.access().revision() >= upper.access().revision() ? lower.access() : upper.access();
+        AccessRows.write(access, newer, batch);
+        access = newer;
+        StateCounters counters = new StateCounters(state);
+        counters.continueAfter(lower.state());
+        counters.continueAfter(upper.state());
+        resetShard(Optional.of(range), counters.state(FOUNDED), batch);
     }
 
     /** See {@link StoreMachine#rewind}. */
@@ -167,7 +193,7 @@ final class Applier implements AutoCloseable {
                 }
                 switch (change.kind()) {
                     case PUT -> overlay.put(change.keyValue());
-                    case DELETE -> overlay.delete(change.keyValue().key());
+                    case DELETE -> overlay.importDeletion(change.keyValue().key());
                 }
             }
             overlay.finish();

@@ -6,7 +6,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Disk;
-import meridian.base.KeyRange;
 import meridian.store.apply.State;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
@@ -27,13 +26,14 @@ final class Generation {
         this.applier = applier;
         durability.opened(applier.state().applied());
         this.view = new View(database, applier.state(), applier.access(), applier.shard());
-        this.compactor = HistoryCompactor.start(
-                database, applier.state().compacted(), applier.shard().range(), this::publish);
+        this.compactor = new HistoryCompactor(database, applier.shard().range(), this::publish);
+        compactor.sweepBefore(applier.state().compacted());
     }
 
     /**
-     * Opens a state and checks every byte of it.
+     * Opens a state.
      *
+     * @param verifiedBytesMax the size up to which every byte of it is checked
      * @param whenClosed run once the files are no longer in use
      */
     static Generation open(
@@ -42,11 +42,14 @@ final class Generation {
             Path folder,
             StorageConfig config,
             int newestFeatureLevel,
+            long verifiedBytesMax,
             Runnable whenClosed) {
         ManifestChecksum.check(disk, folder);
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> {
-            database.verify();
+            if (database.tableBytes() <= verifiedBytesMax) {
+                database.verify();
+            }
             Durability durability = new Durability(disk, folders, database);
             return new Generation(durability, new Applier(database, durability, newestFeatureLevel));
         });
@@ -55,7 +58,7 @@ final class Generation {
     /**
      * Creates a state: an empty one, or from a checkpoint that this process has just put into the folder.
      *
-     * @param shard the range, if it is the first state of a shard
+     * @param shard is present for the first state of a shard
      */
     static Generation create(
             Disk disk,
@@ -63,15 +66,22 @@ final class Generation {
             Path folder,
             StorageConfig config,
             int newestFeatureLevel,
-            Optional<KeyRange> shard,
+            Optional<StoreMachine.Seed> shard,
             Runnable whenClosed) {
         disk.createFolders(folder);
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> {
             Durability durability = new Durability(disk, folders, database);
             Applier applier = new Applier(database, durability, newestFeatureLevel);
-            shard.ifPresent(range -> {
-                applier.found(range);
+            shard.ifPresent(seed -> {
+                if (seed.parents().size() > 1) {
+                    try (View lower = seed.parents().getFirst().view();
+                            View upper = seed.parents().getLast().view()) {
+                        applier.merge(seed.range(), lower, upper);
+                    }
+                } else {
+                    applier.found(seed.range());
+                }
                 database.flush();
             });
             return new Generation(durability, applier);

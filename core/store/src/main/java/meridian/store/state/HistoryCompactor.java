@@ -7,10 +7,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.OnDemandThread;
 import meridian.store.WatchEvent;
+import meridian.store.apply.State;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Database;
@@ -21,44 +24,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Physically removes compacted versions, which were superseded before the compacted revision. It works in the
- * background in small steps, so that applying never waits for it; no read depends on its progress.
+ * Physically removes compacted versions, which were superseded at or before the compacted revision, and returns their disk space. It works
+ * in the background in small steps, so that applying never waits for it; no read depends on its progress.
  */
 final class HistoryCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
-    private static final int STEP_CHANGES = 1_000;
+    private static final int STEP_CHANGES = 4_000;
     private static final long PAUSE_MILLIS = 5;
     private static final long REWRITE_BYTES_MIN = 256 << 10;
+
+    /** The files are rewritten once this fraction of them has been removed, so the cost is proportional to what was removed. */
+    private static final int REWRITE_FRACTION = 4;
+
     private static final byte[] PROGRESS_KEY = {'w'};
+
+    /** This row has the size of what was removed since the files were last rewritten. */
+    private static final byte[] REMOVED_KEY = {'g'};
 
     private final Database database;
     private final ExecutorService sweeper = OnDemandThread.named("store-sweeper");
     private final AtomicLong target = new AtomicLong();
     private final AtomicBoolean queued = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
-
     private final Optional<KeyRange> shard;
-
     private final Runnable renewView;
 
-    private HistoryCompactor(Database database, Optional<KeyRange> shard, Runnable renewView) {
+    /**
+     * @param shard the range of a shard. The other keys that it has inherited are removed too
+     * @param renewView replaces the newest view, which would keep an idle store's removed rows on disk
+     */
+    HistoryCompactor(Database database, Optional<KeyRange> shard, Runnable renewView) {
         this.renewView = renewView;
         this.database = database;
         this.shard = shard;
-    }
-
-    /**
-     * Holds the database until it is closed.
-     *
-     * @param shard the range of a shard. The other keys that it has inherited are removed too
-     * @param renewView replaces the newest view, which would keep an idle shard's removed rows on disk
-     */
-    static HistoryCompactor start(Database database, long compacted, Optional<KeyRange> shard, Runnable renewView) {
-        HistoryCompactor compactor = new HistoryCompactor(database, shard, renewView);
-        if (compacted > 0 || shard.isPresent()) {
-            compactor.sweepBefore(compacted);
-        }
-        return compactor;
     }
 
     /** Removal is complete before this revision, and may be partial at it. */
@@ -71,7 +69,7 @@ final class HistoryCompactor implements AutoCloseable {
     /** Allows removal of everything before the revision. */
     synchronized void sweepBefore(long revision) {
         target.accumulateAndGet(revision, Math::max);
-        if (closed.getCount() > 0 && queued.compareAndSet(false, true)) {
+        if ((revision > 0 || shard.isPresent()) && closed.getCount() > 0 && queued.compareAndSet(false, true)) {
             sweeper.execute(this::run);
         }
     }
@@ -84,16 +82,40 @@ final class HistoryCompactor implements AutoCloseable {
             }
             long revision = target.get();
             sweep(stored, stored.row(ColumnFamily.META, PROGRESS_KEY).orElse(new byte[0]), revision, false);
-            if (shard.isPresent()) {
-                // A space at its quota gets no later revision than that of its last delete.
-                sweep(stored, Rows.changeKey(revision, 0), revision + 1, true);
-                renewView.run();
-            }
+            // A space at its quota gets no later revision than that of its last delete.
+            sweep(stored, Rows.changeKey(revision, 0), revision + 1, true);
+            renewView.run();
+            rewriteIfWorthwhile(stored);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException e) {
             LOG.error("Compacted history stays on the disk until the next compaction", e);
         }
+    }
+
+    /** RocksDB by itself drops deleted rows only when later writes make it merge their files. */
+    private void rewriteIfWorthwhile(Stored stored) {
+        long removed = removedBytes(stored);
+        if (removed > Math.max(REWRITE_BYTES_MIN, database.tableBytes() / REWRITE_FRACTION)) {
+            database.compactFiles();
+            if (closed.getCount() > 0) {
+                write(stored, database.batch(0), -removed);
+            }
+        }
+    }
+
+    private static long removedBytes(Stored stored) {
+        return stored.row(ColumnFamily.META, REMOVED_KEY)
+                .map(row -> new ByteReader(row).u64())
+                .orElse(0L);
+    }
+
+    private void write(Stored stored, BatchBuilder batch, long removed) {
+        batch.put(
+                ColumnFamily.META,
+                REMOVED_KEY,
+                new ByteWriter(Long.BYTES).u64(removedBytes(stored) + removed).toArray());
+        database.write(batch);
     }
 
     /** @param retained whether watches may still read these changes, so that only the versions that they supersede are removed */
@@ -108,35 +130,29 @@ final class HistoryCompactor implements AutoCloseable {
     private void trim(Stored stored, ShardSweep start) throws InterruptedException {
         ShardSweep sweep = start;
         while (!sweep.next().isEmpty() && !closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-            BatchBuilder batch = database.batch(64 * STEP_CHANGES);
-            sweep = sweep.trim(stored, batch, STEP_CHANGES);
-            sweep.write(batch);
-            database.write(batch);
-        }
-        if (sweep.freedBytes() - start.freedBytes() > REWRITE_BYTES_MIN) {
-            renewView.run();
-            database.compactFiles();
+            BatchBuilder batch = database.batch(0);
+            ShardSweep next = sweep.trim(stored, batch);
+            next.write(batch);
+            write(stored, batch, next.freedBytes() - sweep.freedBytes());
+            sweep = next;
         }
     }
 
     /** Returns the position to continue from. */
     private byte[] step(Stored stored, byte[] from, byte[] end, boolean retained) {
-        BatchBuilder batch = database.batch(64 * STEP_CHANGES);
-        byte[] next = end;
+        BatchBuilder batch = database.batch(0);
+        byte[] next;
         long freed = 0;
-        try (Scan scan = stored.scan(ColumnFamily.CHANGES, from, end)) {
-            int count = 0;
-            for (; scan.isValid() && count < STEP_CHANGES; scan.next(), count++) {
-                Rows.Change change = Rows.change(scan.key(), scan.value());
-                removePrevious(batch, change);
+        long deletions = 0;
+        try (Scan scan = stored.sweep(ColumnFamily.CHANGES, from, end)) {
+            for (int count = 0; scan.isValid() && count < STEP_CHANGES; scan.next(), count++) {
+                byte[] rowKey = scan.key();
+                Rows.Change change = Rows.change(rowKey, scan.value());
+                freed += change.hasPrevious() ? removePrevious(stored, batch, change) : 0;
                 // A put is kept until a later change supersedes it; a deletion has nothing to keep.
                 if (change.kind() == WatchEvent.Kind.DELETE && !retained) {
-                    batch.delete(ColumnFamily.CHANGES, scan.key());
-                }
-                if (shard.isPresent() && change.hasPrevious()) {
-                    freed += stored.findChange(change.previousRevision(), change.previousSequence())
-                            .map(ShardSweep::sizeOf)
-                            .orElse(0L);
+                    batch.delete(ColumnFamily.CHANGES, rowKey);
+                    deletions += State.sizeOf(change.keyValue().key(), Bytes.EMPTY);
                 }
             }
             next = scan.isValid() ? scan.key() : end;
@@ -147,16 +163,20 @@ final class HistoryCompactor implements AutoCloseable {
         if (!retained) {
             batch.put(ColumnFamily.META, PROGRESS_KEY, next);
         }
-        database.write(batch);
+        write(stored, batch, freed + deletions);
         return next;
     }
 
-    private static void removePrevious(BatchBuilder batch, Rows.Change change) {
-        if (change.hasPrevious()) {
-            Bytes key = change.keyValue().key();
-            batch.delete(ColumnFamily.HISTORY, Rows.historyKey(key, change.previousRevision()));
-            batch.delete(ColumnFamily.CHANGES, Rows.changeKey(change.previousRevision(), change.previousSequence()));
-        }
+    /** Returns the size of the superseded version, or 0 if it was removed before. */
+    private static long removePrevious(Stored stored, BatchBuilder batch, Rows.Change change) {
+        Bytes key = change.keyValue().key();
+        byte[] historyKey = Rows.historyKey(key, change.previousRevision());
+        Optional<byte[]> row = stored.row(ColumnFamily.HISTORY, historyKey);
+        batch.delete(ColumnFamily.HISTORY, historyKey);
+        batch.delete(ColumnFamily.CHANGES, Rows.changeKey(change.previousRevision(), change.previousSequence()));
+        return row.map(found -> State.sizeOf(
+                        Rows.history(key, change.previousRevision(), found).version()))
+                .orElse(0L);
     }
 
     @Override

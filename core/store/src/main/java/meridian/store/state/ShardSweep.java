@@ -1,5 +1,7 @@
 package meridian.store.state;
 
+import java.util.ArrayList;
+import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -24,6 +26,11 @@ record ShardSweep(KeyRange range, Bytes next, long freedBytes) {
     private static final byte[] KEY = {'t'};
     private static final Bytes START = Bytes.wrap(Rows.changeKey(0, 0));
 
+    private static final int STEP_CHANGES = 20_000;
+
+    /** Each range deletion slows reads until the files are rewritten, so fewer adjacent rows than this are deleted one by one. */
+    private static final int RANGE_ROWS_MIN = 256;
+
     static ShardSweep read(Stored stored, KeyRange range) {
         ShardSweep last = stored.row(ColumnFamily.META, KEY)
                 .map(ByteReader::new)
@@ -42,29 +49,44 @@ record ShardSweep(KeyRange range, Bytes next, long freedBytes) {
         batch.put(ColumnFamily.META, KEY, out.bytes(next).varint(freedBytes).toArray());
     }
 
-    static long sizeOf(Rows.Change change) {
+    private static long sizeOf(Rows.Change change) {
         return change.kind() == WatchEvent.Kind.PUT
                 ? State.sizeOf(change.keyValue().key(), change.keyValue().value())
                 : 0;
     }
 
-    /** Removes the keys outside the range among the next changes. */
-    ShardSweep trim(Stored stored, BatchBuilder batch, int changes) {
+    /**
+     * Removes those of the next changes whose keys are outside the range. Changes are ordered by revision, so they must be read for that.
+     * The shard's own changes have later revisions than all inherited ones, and so never fall into a deleted range.
+     */
+    ShardSweep trim(Stored stored, BatchBuilder batch) {
         long freed = freedBytes;
-        try (Scan scan = stored.scan(ColumnFamily.CHANGES, next.array(), new byte[0])) {
-            for (int count = 0; scan.isValid() && count < changes; scan.next(), count++) {
-                Rows.Change change = Rows.change(scan.key(), scan.value());
-                Bytes key = change.keyValue().key();
-                if (!range.contains(key)) {
-                    batch.delete(ColumnFamily.CHANGES, scan.key());
-                    batch.delete(
-                            ColumnFamily.HISTORY,
-                            Rows.historyKey(key, change.keyValue().modRevision()));
-                    batch.delete(ColumnFamily.LATEST, key.array());
+        List<byte[]> adjacent = new ArrayList<>();
+        try (Scan scan = stored.sweep(ColumnFamily.CHANGES, next.array(), new byte[0])) {
+            for (int count = 0; scan.isValid() && count < STEP_CHANGES; scan.next(), count++) {
+                byte[] rowKey = scan.key();
+                Rows.Change change = Rows.change(rowKey, scan.value());
+                if (range.contains(change.keyValue().key())) {
+                    delete(adjacent, batch);
+                } else {
+                    adjacent.add(rowKey);
                     freed += sizeOf(change);
                 }
             }
+            delete(adjacent, batch);
             return new ShardSweep(range, scan.isValid() ? Bytes.wrap(scan.key()) : Bytes.EMPTY, freed);
         }
+    }
+
+    private static void delete(List<byte[]> adjacent, BatchBuilder batch) {
+        if (adjacent.size() < RANGE_ROWS_MIN) {
+            adjacent.forEach(rowKey -> batch.delete(ColumnFamily.CHANGES, rowKey));
+        } else {
+            batch.deleteRange(
+                    ColumnFamily.CHANGES,
+                    adjacent.getFirst(),
+                    Bytes.wrap(adjacent.getLast()).successor().array());
+        }
+        adjacent.clear();
     }
 }

@@ -45,7 +45,11 @@ public record StateChecksum(String value, long bytes) {
             hasher.add(new ByteWriter(ROW_BYTES)
                     .varint(state.revision())
                     .varint(state.compacted())
-                    .bytes(state.catalogue()));
+                    .varint(state.catalogue().version()));
+            state.catalogue()
+                    .rows()
+                    .forEach((key, row) ->
+                            hasher.add(new ByteWriter(ROW_BYTES).bytes(key).bytes(row)));
             for (ColumnFamily family : List.of(ColumnFamily.ACCESS, ColumnFamily.LEASES)) {
                 hasher.forEachRow(
                         family,

@@ -1,8 +1,10 @@
 package meridian.store.state;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,6 +33,7 @@ import meridian.server.Tasks;
 import meridian.store.Operation;
 import meridian.store.Transaction;
 import meridian.store.WatchEvent;
+import meridian.store.apply.CatalogueRows;
 import meridian.store.apply.ShardState;
 import meridian.store.apply.State;
 import meridian.store.log.FeatureLevel;
@@ -47,6 +50,15 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /** The file in an encrypted snapshot that has the ID of its data key. */
     private static final String DATA_KEY = "DATA_KEY";
+
+    /**
+     * A larger state is not read completely at a start. Its blocks are checked when they are read, which the comparison of replicas does
+     * periodically.
+     */
+    private static final long VERIFIED_BYTES_MAX = 32L << 20;
+
+    /** This file marks a state in which a corrupt block was found, so that the next start checks all of it. */
+    private static final String SUSPECT = "SUSPECT";
 
     private final Disk disk;
     private final StorageConfig config;
@@ -66,15 +78,17 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         this.newestFeatureLevel = newestFeatureLevel;
         this.config = config;
         this.folders = folders;
-        this.generation = folders.hasActive() ? open(folders.active()) : create(seed);
+        this.generation = folders.hasActive()
+                ? open(folders.active(), disk.exists(folders.active().resolve(SUSPECT)))
+                : create(seed);
     }
 
     /**
      * The first state of a shard.
      *
-     * @param parent a sealed state, whose files are shared by hard links; empty for a new space
+     * @param parents the sealed states in key order: none for a new space, one whose files a split shares, or two that a merge copies
      */
-    public record Seed(KeyRange range, Optional<StoreMachine> parent) {}
+    public record Seed(KeyRange range, List<StoreMachine> parents) {}
 
     /** Creates a shard's state in an empty folder. It is durable when this returns. */
     public static StoreMachine found(Path folder, StorageConfig config, Disk disk, Seed seed) {
@@ -82,7 +96,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     }
 
     /**
-     * Opens or creates the state in a folder and verifies every byte of it.
+     * Opens or creates the state in a folder.
      *
      * @throws DamagedData if it is corrupt
      * @throws Refusal if a newer version wrote it
@@ -96,19 +110,28 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         return new StoreMachine(disk, config, new StateFolders(disk, folder), newestFeatureLevel, Optional.empty());
     }
 
-    private Generation open(Path folder) {
-        return Generation.open(disk, folders, folder, config, newestFeatureLevel, () -> closed(folder));
+    private Generation open(Path folder, boolean verifiesAll) {
+        return Generation.open(
+                disk,
+                folders,
+                folder,
+                config,
+                newestFeatureLevel,
+                verifiesAll ? Long.MAX_VALUE : VERIFIED_BYTES_MAX,
+                () -> closed(folder));
     }
 
     private Generation create(Optional<Seed> seed) {
         Path folder = folders.reserve();
-        seed.flatMap(Seed::parent)
+        seed.map(Seed::parents)
+                .filter(parents -> parents.size() == 1)
+                .map(List::getFirst)
                 .ifPresent(parent -> parent.using(held -> {
                     held.database().checkpoint(folder);
                     return held;
                 }));
-        Generation created = Generation.create(
-                disk, folders, folder, config, newestFeatureLevel, seed.map(Seed::range), () -> closed(folder));
+        Generation created =
+                Generation.create(disk, folders, folder, config, newestFeatureLevel, seed, () -> closed(folder));
         return activate(folder, created);
     }
 
@@ -181,8 +204,11 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         });
     }
 
-    /** Of regions and spaces, in the newest state. */
-    public Bytes catalogue() {
+    public StorageConfig storage() {
+        return config;
+    }
+
+    public CatalogueRows catalogue() {
         return generation.state().catalogue();
     }
 
@@ -190,7 +216,8 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     public void reset(List<KeyRange> forgotten) {
         Stream<StoreCommand> commands = Stream.concat(
                 Stream.<StoreCommand>concat(
-                        Stream.of(new StoreCommand.ChangeCatalogue(catalogue(), Bytes.EMPTY)),
+                        Stream.of(new StoreCommand.ChangeCatalogue(
+                                catalogue().version(), catalogue().changesTo(Map.of()))),
                         unstarted().stream().map(member -> new StoreCommand.ForgetMember(member.peer()))),
                 forgotten.stream()
                         .map(range -> new StoreCommand.Transact(Transaction.of(new Operation.Delete(range, false)))));
@@ -227,8 +254,8 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public List<Bytes> apply(Entry entry) {
-        Applier.Applied applied = generation.change(
-                applier -> applier.apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious)));
+        Applier.Applied applied = using(held -> held.change(
+                applier -> applier.apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious))));
         report(listener -> listener.applied(applied.changes()));
         applied.checksum().ifPresent(request -> checksums.start(view(), request.bytesPerSecond()));
         return applied.responses();
@@ -348,7 +375,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     private Generation openReceived(Path folder) {
         try {
-            return open(folder);
+            return open(folder, true);
         } catch (RuntimeException e) {
             closed(folder);
             throw e;
@@ -407,6 +434,11 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         }
         try {
             return work.apply(held);
+        } catch (UncheckedIOException e) {
+            if (Database.isDueToDamage(e)) {
+                disk.replace(folders.active().resolve(SUSPECT), new byte[0]);
+            }
+            throw e;
         } finally {
             held.database().release();
         }

@@ -9,7 +9,7 @@ import meridian.store.rocks.Stored;
 
 /**
  * A hash of everything readable between two revisions. It is the sum of the hashes of all relevant changes: every put
- * whose version was not superseded before the compacted revision, and every deletion from there on. As a sum, it can
+ * whose version was not superseded up to the compacted revision, and every deletion from there on. As a sum, it can
  * subtract changes that are compacted but not yet removed from the files.
  */
 final class VersionHash {
@@ -46,7 +46,7 @@ final class VersionHash {
         if (change.kind() == WatchEvent.Kind.PUT || changedAt >= compacted) {
             sum += of(change);
         }
-        if (changedAt < compacted && changedAt >= sweptBefore && change.hasPrevious()) {
+        if (changedAt <= compacted && changedAt >= sweptBefore && change.hasPrevious()) {
             sum -= stored.findChange(change.previousRevision(), change.previousSequence())
                     .map(VersionHash::of)
                     .orElse(0L);

@@ -168,7 +168,19 @@ public final class View implements AutoCloseable {
 
     /** See {@link MedianKey}. */
     public Optional<Bytes> median() {
-        return MedianKey.of(stored, shard.range().orElseThrow());
+        return MedianKey.of(stored);
+    }
+
+    RetainedChanges retainedChanges(long compacted) {
+        return new RetainedChanges(stored, shard.range().orElseThrow(), compacted);
+    }
+
+    /** Returns whether there is a change between the compacted revision and this one, both included. */
+    public boolean hasChangesUpTo(long revision) {
+        try (Scan scan = stored.scan(
+                ColumnFamily.CHANGES, Rows.changeKey(state.compacted(), 0), Rows.changeKey(revision + 1, 0))) {
+            return scan.isValid();
+        }
     }
 
     /** @param revision 0 for the newest */
@@ -266,8 +278,8 @@ public final class View implements AutoCloseable {
         if (fromRevision < state.compacted()) {
             return new Reply.Refused<>(new StoreError.Compacted(state.compacted()));
         }
-        // As in etcd, a shard has no previous value for a change at its compacted revision.
-        long previousFrom = !withPrevious ? Long.MAX_VALUE : shard.range().isEmpty() ? 0 : state.compacted() + 1;
+        // A change at the compacted revision has no previous value, as in etcd.
+        long previousFrom = withPrevious ? state.compacted() + 1 : Long.MAX_VALUE;
         try (MemoryBudget.Reservation memory = database.heap().reservation()) {
             return new ChangeReader(stored, range, previousFrom, memory)
                     .read(fromRevision, closed(range), maxBytes, new Reply.Header(revision(), term()));

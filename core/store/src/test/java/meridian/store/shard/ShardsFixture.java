@@ -67,7 +67,7 @@ final class ShardsFixture implements AutoCloseable {
     private GroupControl open(Optional<KeyRange> shard) {
         Path own = folder.resolve("group-" + groups.size());
         StoreMachine machine = shard.map(range -> StoreMachine.found(
-                        own, MachineFixture.SMALL, Machine.disk(), new StoreMachine.Seed(range, Optional.empty())))
+                        own, MachineFixture.SMALL, Machine.disk(), new StoreMachine.Seed(range, List.of())))
                 .orElseGet(() -> StoreMachine.open(own, MachineFixture.SMALL, Machine.disk()));
         closers.push(machine::close);
         Replicator log = SimulatedGroup.immediate(machine, Machine.clock());
@@ -85,7 +85,7 @@ final class ShardsFixture implements AutoCloseable {
         for (int i = 0; i <= splitKeys.length; i++) {
             KeyRange range = new KeyRange(
                     Bytes.utf8(i == 0 ? "" : splitKeys[i - 1]), Bytes.utf8(i == splitKeys.length ? "" : splitKeys[i]));
-            Layout.Group group = new Layout.Group(groups.size(), range, List.of(HOLDER), false, List.of());
+            Layout.Group group = new Layout.Group(groups.size(), range, List.of(HOLDER), false, List.of(), List.of());
             holder.offer(
                     group.number(),
                     Optional.of(open(Optional.of(range).filter(_ -> splitKeys.length > 0))
