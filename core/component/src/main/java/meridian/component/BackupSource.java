@@ -1,9 +1,11 @@
 package meridian.component;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import meridian.base.Encryption;
 
 /**
  * A component's part in backups. Its data consists of items, such as topics, and each item is a sequence of records. Runs of records
@@ -38,6 +40,33 @@ public interface BackupSource {
      */
     void restore(String name, Iterator<byte[]> records) throws InterruptedException, ExecutionException;
 
+    /** Writes the records of a part that was passed to {@link Items#upload}. Any node may call it. */
+    default void read(Part part, Records out) {
+        throw new UnsupportedOperationException("a " + kind() + " has no parts");
+    }
+
+    /** Restores the sections that belong on this node of a restored cluster. Each node calls it until it returns true. */
+    default boolean restoreOnNode(Sections backup) {
+        return true;
+    }
+
+    /**
+     * Data that one node has.
+     *
+     * @param name tells {@link #read} where it is
+     * @param identity as for {@link Records#writeImmutable}
+     */
+    record Part(String node, String name, String identity, long bytes) {}
+
+    /** Reads single sections of a backup's items. */
+    interface Sections {
+        /** Returns the encryption of the cluster that wrote the backup. */
+        Encryption encryption();
+
+        /** Returns the records of an item, without those of its other sections. */
+        Iterator<byte[]> read(String item, String section);
+    }
+
     /** Returns the next records, up to and without an empty one. */
     static Stream<byte[]> untilEmpty(Iterator<byte[]> records) {
         return Stream.iterate(records.next(), record -> record.length > 0, _ -> records.next());
@@ -53,6 +82,13 @@ public interface BackupSource {
 
         /** Records an item that could not be copied this time. The backup still counts as complete, but the status warns of it. */
         void fail(String name, String reason);
+
+        /**
+         * Lets the nodes upload their parts in parallel, unless the previous backup has them.
+         *
+         * @param stored is called, on any thread, for each part that {@link Records#writeImmutable} will not have to read
+         */
+        default void upload(List<Part> parts, Consumer<Part> stored) {}
     }
 
     /** An item that is being written. */
@@ -76,5 +112,10 @@ public interface BackupSource {
          * of its records are written.
          */
         void writeImmutable(String identity, Consumer<Records> content);
+
+        /** Writes records that a restore can skip without downloading them. */
+        default void writeSection(String name, Consumer<Records> content) {
+            content.accept(this);
+        }
     }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>The files are collected in one folder, which gets its final name only when all of them are on disk. From then on
  * the log may be truncated up to the snapshot, so a snapshot under its final name is installed even after a crash.
  */
-public final class SnapshotFetch implements AutoCloseable {
+final class SnapshotFetch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
     private static final int PIECE_BYTES = 2 << 20;
     private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(2);
@@ -43,13 +43,6 @@ public final class SnapshotFetch implements AutoCloseable {
         this.disk = disk;
         this.gathering = folder.resolve("snapshot-gathering");
         this.complete = folder.resolve("snapshot-received");
-    }
-
-    /** Copies another node's state of the transport's group, of which this node need not be a member. Returns its folder. Blocks. */
-    public static Path copy(Transport transport, NodeId from, Disk disk, Path into) {
-        try (SnapshotFetch fetch = new SnapshotFetch(transport, disk, into)) {
-            return fetch.fetch(from).join().folder();
-        }
     }
 
     /** Returns the folder of a complete snapshot that was not installed before a crash. */

@@ -175,7 +175,7 @@ final class GroupHost {
     private void open(Space space, Group group) {
         int number = group.number();
         boolean wanted = space.isEverywhere() || group.voters().contains(first.self());
-        if (hosted.containsKey(number) || (!wanted && absent.contains(number))) {
+        if (hosted.containsKey(number) || (!wanted && absent.contains(number)) || replicas.awaitsBackup(space, group)) {
             return;
         }
         if (!wanted && !replicas.hasData(space, group)) {

@@ -43,6 +43,11 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
     }
 
     @Override
+    public boolean awaitsBackup(Space space, Group group) {
+        return new ShardLoader(context.first(), node).isMissing(space, group);
+    }
+
+    @Override
     public void delete(int group) {
         SpaceFolder.retire(context.first(), node, group);
     }

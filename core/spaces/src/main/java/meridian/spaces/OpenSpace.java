@@ -1,7 +1,6 @@
 package meridian.spaces;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import meridian.raft.Replicator;
 import meridian.store.Store;
 
@@ -24,9 +23,6 @@ interface OpenSpace extends AutoCloseable {
      * One step towards the catalogue's desired state. Called about once a second, after the previous step has finished.
      */
     CompletableFuture<?> reconcile(Catalogue catalogue, long term);
-
-    /** For a backup. Blocks. */
-    void export(Consumer<byte[]> out);
 
     /** Whether it must be closed and opened again. */
     default boolean isStopped() {

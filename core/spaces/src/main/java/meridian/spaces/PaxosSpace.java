@@ -239,8 +239,8 @@ final class PaxosSpace implements OpenSpace, Registers {
         return changes.step(catalogue);
     }
 
-    @Override
-    public void export(Consumer<byte[]> out) {
+    /** Writes the rows of a backup. */
+    void export(Consumer<byte[]> out) {
         SpaceBackup.write(this, out);
     }
 

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import meridian.paxos.Proposer;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
@@ -131,11 +130,6 @@ final class RaftSpace implements OpenSpace {
     @Override
     public CompletableFuture<?> reconcile(Catalogue catalogue, long term) {
         return reconciler.step(catalogue, term);
-    }
-
-    @Override
-    public void export(Consumer<byte[]> out) {
-        SpaceBackup.write(control, out);
     }
 
     @Override

@@ -13,6 +13,11 @@ interface Replicas {
     /** Whether this node has yet to start as an initial member. */
     boolean founds(Group group);
 
+    /** Returns whether the group's first state has yet to arrive from a backup. */
+    default boolean awaitsBackup(Space space, Group group) {
+        return false;
+    }
+
     /** @param parents the sealed states that an initial member of their child starts from */
     Opening open(Space space, Group group, List<StoreMachine> parents);
 

@@ -63,6 +63,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final SystemGroup first;
     private final GroupHost host;
     private final SpaceVerifier verifier;
+    private final Checkpoints checkpoints;
     private final CatalogueChanges changes;
 
     private final NodeContext node;
@@ -99,6 +100,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         this.placement = new PlacementJob(host, context);
         this.changes = context.changes();
         this.verifier = new SpaceVerifier(node, host, context);
+        this.checkpoints = new Checkpoints(node, host);
     }
 
     private CompletableFuture<Outcome<byte[]>> forward(NodeId to, byte[] request, Duration timeout) {
@@ -287,7 +289,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public Optional<BackupSource> backupSource() {
-        return Optional.of(new SpaceSource(this, context, host, node));
+        return Optional.of(new SpaceSource(this, context, host, checkpoints, node));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -8,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -19,28 +21,24 @@ import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.base.Randomness;
 import meridian.component.BackupSource;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.paxos.Acceptor;
 import meridian.paxos.Content;
 import meridian.paxos.Proposer;
 import meridian.raft.StateMachine;
 import meridian.server.Refusal;
-import meridian.store.GroupControl;
 import meridian.store.Registers;
-import meridian.store.Store;
 import meridian.store.rocks.RocksRegisters;
 import meridian.store.rocks.SnapshotArchive;
 import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
-import meridian.store.state.View;
 
 /**
- * Spaces in a backup. A space's records are its catalogue entry, and then a name and rows for each group. The default space also has
- * the whole catalogue.
+ * Spaces in a backup. A space's records are its catalogue entry, and then a name and the content of each group. The content of a Raft
+ * group is a revision and the files of a checkpoint. The default space also has the whole catalogue.
  *
  * <p>The restore of a cluster turns them into files of those names. A restored node keeps these until its cluster has recreated the
- * spaces under their old numbers.
+ * spaces under their old numbers. A group that only some nodes have is a section, and its file is empty: see {@link ShardLoader}.
  */
 public final class SpaceBackup {
     public static final String KIND = "space";
@@ -48,6 +46,7 @@ public final class SpaceBackup {
     private static final String CATALOGUE = "catalogue";
     static final String SNAPSHOT = ".snapshot";
     static final String REGISTERS = ".registers";
+    static final String STORE = "store";
     private static final String PLACED = "restored";
     private static final StorageConfig MEMORY = new StorageConfig(8 << 20, 8 << 20, 1 << 20, 1);
     private static final int READS_AT_ONCE = 16;
@@ -59,7 +58,7 @@ public final class SpaceBackup {
         return "space-" + group + (space.paxos().isPresent() ? REGISTERS : SNAPSHOT);
     }
 
-    static StoreMachine openScratch(Path folder, Encryption encryption, Disk disk) {
+    private static StoreMachine openScratch(Path folder, Encryption encryption, Disk disk) {
         return StoreMachine.open(folder, MEMORY.with(encryption), disk);
     }
 
@@ -79,18 +78,68 @@ public final class SpaceBackup {
                         .toArray()));
     }
 
-    static void write(GroupControl group, Consumer<byte[]> out) {
-        HttpException.unless(group.catchUp());
-        write(group.machine(), out);
+    /** Writes a group's name, and then the records that {@link #open} reads. */
+    static void write(
+            String name,
+            long revision,
+            List<BackupSource.Part> files,
+            Checkpoints checkpoints,
+            BackupSource.Records out) {
+        out.write(Bytes.utf8(name).array());
+        out.write(new ByteWriter(Long.BYTES).u64(revision).toArray());
+        for (BackupSource.Part file : files) {
+            out.write(Bytes.utf8(file.name().substring(file.name().lastIndexOf('/') + 1))
+                    .array());
+            if (file.identity().isEmpty()) {
+                checkpoints.read(file, out::write);
+            } else {
+                out.writeImmutable(file.identity(), content -> checkpoints.read(file, content::write));
+            }
+            out.writeEmpty();
+        }
+        out.writeEmpty();
     }
 
-    static void write(StoreMachine machine, Consumer<byte[]> out) {
-        try (View view = machine.view()) {
-            if (view.alarms().stream().anyMatch(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)) {
-                throw new Refusal("replicas differ: see meridian alarm");
+    /**
+     * Returns the state of the next group as of the backup's revision. It is in the subfolder {@link #STORE} of the scratch folder.
+     * Its rows are rewritten only if the data key changes.
+     */
+    static StoreMachine open(Iterator<byte[]> records, Path scratch, Encryption from, Encryption to, Disk disk) {
+        disk.delete(scratch);
+        disk.createPrivateFolder(scratch);
+        Path files = scratch.resolve("checkpoint");
+        disk.createFolders(files);
+        long revision = new ByteReader(records.next()).u64();
+        for (byte[] name = records.next(); name.length > 0; name = records.next()) {
+            try (Disk.Appender out = disk.create(resolve(files, Bytes.wrap(name).toUtf8()))) {
+                BackupSource.untilEmpty(records).forEach(out::write);
+                out.force();
             }
         }
-        machine.exportRows(out);
+        disk.forceFolder(files);
+        StoreMachine machine = openScratch(scratch.resolve(STORE), to, disk);
+        try {
+            if (from.keyId().equals(to.keyId())) {
+                machine.install(files);
+            } else {
+                try (StoreMachine original = openScratch(scratch.resolve("original"), from, disk)) {
+                    original.install(files);
+                    machine.installRows(original::exportRows);
+                }
+            }
+            if (revision != 0) {
+                machine.rewind(revision);
+            }
+            return machine;
+        } catch (RuntimeException e) {
+            machine.close();
+            throw e;
+        }
+    }
+
+    private static Path resolve(Path folder, String name) {
+        Refusal.unless(name.matches("\\w[\\w.-]*"), "The backup has an invalid file name.");
+        return folder.resolve(name);
     }
 
     /** Writes each key's value from a quorum read. */
@@ -122,53 +171,61 @@ public final class SpaceBackup {
         throw new Refusal("a Paxos space cannot be read: " + requested.join());
     }
 
-    /** Turns the records of a space into files in the folder, for nodes with this encryption. */
-    public static void unpack(Iterator<byte[]> records, Path folder, Encryption encryption, Disk disk) {
-        // The catalogue entry, which the whole catalogue repeats.
+    /**
+     * Turns the records of a space into files in the folder. Returns false if the nodes have to fetch its groups themselves.
+     *
+     * @param space returns its records, with the sections that a predicate accepts
+     * @param from the encryption of the backup
+     * @param to the encryption of the new nodes
+     */
+    public static boolean unpack(
+            Function<Predicate<String>, Iterator<byte[]>> space,
+            Path folder,
+            Encryption from,
+            Encryption to,
+            Disk disk) {
+        List<String> skipped = new ArrayList<>();
+        Iterator<byte[]> records = space.apply(section -> {
+            skipped.add(section);
+            return false;
+        });
+        // The whole catalogue repeats this entry.
         records.next();
         while (records.hasNext()) {
             String name = Bytes.wrap(records.next()).toUtf8();
-            Refusal.unless(name.matches("\\w[\\w.-]*"), "The backup has an invalid file name.");
-            Stream<byte[]> rows = BackupSource.untilEmpty(records);
-            try (Disk.Appender out = disk.create(folder.resolve(name))) {
+            try (Disk.Appender out = disk.create(resolve(folder, name))) {
                 if (name.endsWith(SNAPSHOT)) {
-                    archive(rows.iterator(), out, folder.resolve("state"), encryption, disk);
+                    try (StoreMachine machine = open(records, folder.resolve("state"), from, to, disk);
+                            StateMachine.Snapshot snapshot = machine.snapshot()) {
+                        new SnapshotArchive(disk).write(snapshot, (piece, _) -> out.write(piece));
+                    }
+                    disk.delete(folder.resolve("state"));
                 } else if (name.endsWith(REGISTERS)) {
-                    rows.map(encryption::encrypt)
+                    BackupSource.untilEmpty(records)
+                            .map(to::encrypt)
                             .forEach(row -> out.write(new ByteWriter(Long.BYTES + row.length)
                                     .u64(row.length)
                                     .raw(row)
                                     .toArray()));
                 } else {
-                    rows.forEach(out::write);
+                    BackupSource.untilEmpty(records).forEach(out::write);
                 }
             }
         }
-    }
-
-    private static void archive(
-            Iterator<byte[]> rows, Disk.Appender out, Path scratch, Encryption encryption, Disk disk) {
-        try (StoreMachine machine = openScratch(scratch, encryption, disk)) {
-            machine.installRows(rows);
-            try (StateMachine.Snapshot snapshot = machine.snapshot()) {
-                new SnapshotArchive(disk).write(snapshot, (piece, _) -> out.write(piece));
-            }
-        }
-        disk.delete(scratch);
+        skipped.forEach(name -> disk.create(resolve(folder, name)).close());
+        return skipped.isEmpty();
     }
 
     /** Converts such a file to a node's local state of the space. Throws on failure. */
-    public static void load(Path file, Path folder, Encryption encryption, Disk disk) {
+    static void load(Path file, Path folder, Encryption encryption, Disk disk) {
         if (file.toString().endsWith(SNAPSHOT)) {
-            try (StoreMachine machine = openScratch(folder.resolve("store"), encryption, disk)) {
+            try (StoreMachine machine = openScratch(folder.resolve(STORE), encryption, disk)) {
                 new SnapshotArchive(disk).extract(file, folder.resolve("extracted"));
                 machine.install(folder.resolve("extracted"));
                 machine.reset(List.of());
             }
-        } else if (file.toString().endsWith(REGISTERS)) {
-            loadRegisters(file, folder, encryption, disk);
         } else {
-            catalogue(file, disk);
+            loadRegisters(file, folder, encryption, disk);
         }
     }
 

@@ -1,83 +1,115 @@
 package meridian.spaces;
 
-import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
-import meridian.base.Disk;
 import meridian.base.NodeId;
-import meridian.base.Timestamp;
+import meridian.base.SplitMix;
 import meridian.component.BackupSource;
-import meridian.component.HttpException;
 import meridian.component.NodeContext;
-import meridian.net.GroupTransport;
 import meridian.protocol.CreateSpaceRequest;
-import meridian.raft.Failures;
-import meridian.raft.SnapshotFetch;
 import meridian.server.Refusal;
+import meridian.store.Reply;
 import meridian.store.shard.GroupAdmin;
 import meridian.store.shard.Layout;
-import meridian.store.state.StoreMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the records of {@link SpaceBackup}. All Raft spaces are as of one revision, so a transaction is in all of them or in none. */
-record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
+record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints, NodeContext node) {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceExport.class);
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 10;
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final int CHECKPOINTS_PER_NODE = 4;
 
-    private Disk disk() {
-        return node.environment().disk();
-    }
+    /** Smaller files share packs, and so pass through the node that runs the backup. */
+    private static final long UPLOAD_BYTES_MIN = 64 << 10;
 
-    /** The groups that were copied into the scratch folder, besides the system group. */
-    private record Copies(List<Group> groups, long revision) {}
+    /**
+     * The checkpoints of all Raft groups.
+     *
+     * @param revision 0 if there is only the system group
+     * @param groups the files of each group besides the system group
+     */
+    private record Cut(long revision, Map<Group, List<BackupSource.Part>> groups, List<BackupSource.Part> system) {}
 
-    private Path scratch() {
-        return node.folder().resolve("spaces").resolve("export");
-    }
-
+    /**
+     * Until all checkpoints exist, a split, a merge, a move or a compaction can fail an attempt. Afterwards only the failure of a node
+     * can. The next attempt reuses the uploaded files.
+     */
     void write(BackupSource.Items items) {
-        SystemGroup first = context.first();
-        HttpException.unless(first.control().catchUp());
-        Catalogue all = first.catalogue();
+        Set<String> failed = new HashSet<>();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                attempt(items, failed);
+                return;
+            } catch (CancellationException e) {
+                throw e;
+            } catch (IllegalStateException e) {
+                Refusal.unless(attempt < ATTEMPTS, "the spaces could not be copied at one revision: " + e.getMessage());
+                LOG.info("Failed to copy the spaces at one revision; retrying: {}", e.getMessage());
+                if (e instanceof Checkpoints.Unavailable unavailable) {
+                    failed.add(unavailable.node);
+                }
+                LockSupport.parkNanos(RETRY_DELAY.toNanos());
+            }
+        }
+    }
+
+    private void attempt(BackupSource.Items items, Set<String> failed) {
+        require(context.first().control().catchUp());
+        Catalogue all = context.first().catalogue();
         Catalogue backup = new Catalogue(all.home(), all.lastNumber(), List.of());
-        Map<Space, BackupSource.Item> together = new LinkedHashMap<>();
+        Map<Space, BackupSource.Item> spaces = new LinkedHashMap<>();
         for (Space space : all.ofClients()) {
             backup = backup.with(space);
-            if (space.paxos().isEmpty()) {
-                together.put(space, items.begin(space.name()));
-            } else {
-                writePaxos(space, items.begin(space.name()));
-            }
+            BackupSource.Item item = items.begin(space.name());
+            item.write(entry(space));
+            spaces.put(space, item);
         }
         BackupSource.Item system = items.begin(Spaces.DEFAULT);
-        try {
-            Optional<Copies> copies =
-                    together.isEmpty() ? Optional.empty() : Optional.of(copy(List.copyOf(together.keySet())));
-            together.forEach((space, item) -> writeCopies(space, copies.orElseThrow(), item));
-            for (Group group : copies.map(Copies::groups).orElse(List.of())) {
-                backup = backup.with(new Group(group.number(), group.space(), group.range(), group.home(), List.of())
-                        .withPin(group.pinned()));
-            }
-            system.writeEmpty();
-            SpaceBackup.write(
-                    SpaceBackup.DEFAULT,
-                    system,
-                    copies.isPresent() ? rows -> writeCopy(0, rows) : rows -> SpaceBackup.write(first.control(), rows));
-            if (!backup.spaces().isEmpty()) {
-                SpaceBackup.write(backup, system, node.environment().randomness());
-            }
-            system.finish("with users, roles and the components' definitions");
-        } finally {
-            disk().delete(scratch());
+        system.writeEmpty();
+        Cut cut = checkpoints.during(export -> {
+            Cut taken = cut(
+                    export,
+                    all.ofClients().stream()
+                            .filter(space -> space.paxos().isEmpty())
+                            .toList(),
+                    failed);
+            items.upload(
+                    Stream.concat(
+                                    taken.system.stream(),
+                                    taken.groups.values().stream().flatMap(List::stream))
+                            .filter(file -> !file.identity().isEmpty() && file.bytes() >= UPLOAD_BYTES_MIN)
+                            .toList(),
+                    checkpoints::release);
+            spaces.forEach((space, item) -> writeGroups(space, taken, item));
+            SpaceBackup.write(SpaceBackup.DEFAULT, taken.revision, taken.system, checkpoints, system);
+            return taken;
+        });
+        spaces.forEach((space, item) -> space.paxos().ifPresent(_ -> writePaxos(space, item)));
+        for (Group group : cut.groups.keySet()) {
+            backup = backup.with(new Group(group.number(), group.space(), group.range(), group.home(), List.of())
+                    .withPin(group.pinned()));
         }
+        if (!spaces.isEmpty()) {
+            SpaceBackup.write(backup, system, node.environment().randomness());
+        }
+        spaces.forEach((space, item) ->
+                item.finish(space.paxos().isPresent() ? "Paxos, key by key" : "revision " + cut.revision));
+        system.finish("with users, roles and the components' definitions");
     }
 
     private static byte[] entry(Space space) {
@@ -94,83 +126,86 @@ record SpaceExport(GroupContext context, GroupHost host, NodeContext node) {
     }
 
     private void writePaxos(Space space, BackupSource.Item item) {
-        OpenSpace open = host.space(space.number())
-                .orElseThrow(() -> new Refusal("space " + space.name() + " is not open on this node"));
-        item.write(entry(space));
+        if (!(host.space(space.number()).orElse(null) instanceof PaxosSpace open)) {
+            throw new IllegalStateException("space " + space.name() + " is not open on this node");
+        }
         SpaceBackup.write(SpaceBackup.name(space, space.number()), item, open::export);
-        item.finish("Paxos, key by key");
     }
 
-    private void writeCopies(Space space, Copies copies, BackupSource.Item item) {
-        item.write(entry(space));
-        copies.groups.stream()
-                .filter(group -> group.space() == space.number())
-                .forEach(group -> SpaceBackup.write(
-                        SpaceBackup.name(space, group.number()), item, rows -> writeCopy(group.number(), rows)));
-        item.finish("revision " + copies.revision);
-    }
-
-    private void writeCopy(int group, Consumer<byte[]> rows) {
-        try (StoreMachine machine = openCopy(group)) {
-            SpaceBackup.write(machine, rows);
-        }
-    }
-
-    private StoreMachine openCopy(int group) {
-        return SpaceBackup.openScratch(scratch().resolve("state-" + group), node.encryption(), disk());
-    }
-
-    /** A split, a move or a compaction may overtake an attempt. */
-    private Copies copy(List<Space> spaces) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                disk().delete(scratch());
-                disk().createPrivateFolder(scratch());
-                return copy(spaces, scratch());
-            } catch (IllegalStateException | NoSuchElementException | CompletionException e) {
-                if (attempt == ATTEMPTS) {
-                    throw new Refusal("the spaces could not be copied at one revision: " + Failures.message(e));
+    private void writeGroups(Space space, Cut cut, BackupSource.Item item) {
+        cut.groups.forEach((group, files) -> {
+            if (group.space() == space.number()) {
+                String name = SpaceBackup.name(space, group.number());
+                Consumer<BackupSource.Records> content =
+                        out -> SpaceBackup.write(name, cut.revision, files, checkpoints, out);
+                if (space.isEverywhere()) {
+                    content.accept(item);
+                } else {
+                    item.writeSection(name, content);
                 }
-                LOG.info("Failed to copy the spaces at one revision; retrying: {}", Failures.message(e));
-            }
-        }
-    }
-
-    private Copies copy(List<Space> spaces, Path scratch) {
-        Map<String, Layout.Keyspace> known = context.router().layout().spaces();
-        GroupAdmin.Cut cut = HttpException.unless(context.admin()
-                        .cut(Stream.concat(spaces.stream().map(Space::name), Stream.of(Spaces.DEFAULT))
-                                .map(name -> Optional.ofNullable(known.get(name))
-                                        .orElseThrow(() -> new Refusal("space " + name + " was deleted")))
-                                .toList()))
-                .value();
-        Catalogue catalogue = context.first().catalogue();
-        List<Group> groups = cut.replicas().keySet().stream()
-                .filter(number -> number != 0)
-                .map(number -> catalogue.group(number).orElseThrow())
-                .toList();
-        Map<Integer, Path> copies = new LinkedHashMap<>();
-        groups.forEach(group -> copies.put(group.number(), copy(group.number(), cut, scratch)));
-        // Copied last, since no space may have newer users than the system group.
-        HttpException.unless(context.first().control().catchUp());
-        copies.put(0, copy(0, cut, scratch));
-        copies.forEach((group, copy) -> {
-            try (StoreMachine machine = openCopy(group)) {
-                machine.install(copy);
-                machine.rewind(cut.revision());
             }
         });
-        LOG.info("Copied {} groups at revision {} ({})", copies.size(), cut.revision(), new Timestamp(cut.revision()));
-        return new Copies(groups, cut.revision());
     }
 
-    private Path copy(int group, GroupAdmin.Cut cut, Path scratch) {
-        NodeId source = Objects.requireNonNull(cut.replicas().get(group)).node();
-        Path target = scratch.resolve(Integer.toString(group));
-        if (group != 0 && !source.equals(context.first().self())) {
-            return SnapshotFetch.copy(new GroupTransport(node.links(), group), source, disk(), target);
+    private Cut cut(String export, List<Space> spaces, Set<String> failed) {
+        SystemGroup first = context.first();
+        GroupAdmin.Cut cut = spaces.isEmpty()
+                ? new GroupAdmin.Cut(0, Map.of())
+                : require(context.admin()
+                        .cut(Stream.concat(
+                                        spaces.stream().map(space -> keyspace(space.name(), space.number())),
+                                        Stream.of(keyspace(Spaces.DEFAULT, 0)))
+                                .toList()));
+        Catalogue catalogue = first.catalogue();
+        Map<Group, List<BackupSource.Part>> groups = new LinkedHashMap<>();
+        cut.replicas().keySet().stream()
+                .filter(number -> number != 0)
+                .sorted()
+                .map(number -> catalogue
+                        .group(number)
+                        .orElseThrow(() -> new IllegalStateException("group " + number + " was retired")))
+                .gather(Gatherers.mapConcurrent(
+                        CHECKPOINTS_PER_NODE * first.nodes().size(), group -> {
+                            List<NodeId> nodes = catalogue.spaceOf(group).isEverywhere()
+                                    ? first.nodes()
+                                    : group.nodes().all();
+                            return Map.entry(group, checkpoint(export, group.number(), cut.revision(), nodes, failed));
+                        }))
+                .forEach(each -> groups.put(each.getKey(), each.getValue()));
+        // The system group is last, since no space may have newer users.
+        return new Cut(cut.revision(), groups, checkpoint(export, 0, cut.revision(), first.nodes(), failed));
+    }
+
+    private Layout.Keyspace keyspace(String name, int number) {
+        return Optional.ofNullable(context.router().layout().spaces().get(name))
+                .filter(found -> found.number() == number)
+                .orElseThrow(() -> new IllegalStateException("space " + name + " was deleted"));
+    }
+
+    /** Replicas have different files, so all backups prefer the same one. Rendezvous hashing spreads the groups over the nodes. */
+    private List<BackupSource.Part> checkpoint(
+            String export, int group, long revision, List<NodeId> nodes, Set<String> failed) {
+        Set<NodeId> up = node.cluster().nodes(member -> !node.cluster().isDown(member));
+        List<String> errors = new ArrayList<>();
+        for (NodeId candidate : nodes.stream()
+                .filter(up::contains)
+                .sorted(Comparator.<NodeId, Boolean>comparing(each -> failed.contains(each.name()))
+                        .thenComparingLong(each ->
+                                SplitMix.mix(SplitMix.mix(group) + each.name().hashCode())))
+                .toList()) {
+            try {
+                return checkpoints.create(export, candidate, group, revision);
+            } catch (Checkpoints.Unavailable e) {
+                errors.add(String.valueOf(e.getMessage()));
+            }
         }
-        disk().rename(host.group(group).orElseThrow().machine().snapshot().folder(), target);
-        return target;
+        throw new IllegalStateException("no replica of group " + group + " can be read: " + errors);
+    }
+
+    private static <T> T require(CompletableFuture<Reply<T>> request) {
+        if (request.join() instanceof Reply.Done<T> done) {
+            return done.value();
+        }
+        throw new IllegalStateException("a group is unavailable: " + request.join());
     }
 }

@@ -86,7 +86,7 @@ final class SpaceFolder {
                     : ports.randomness().nextLong();
             disk.delete(folder);
             disk.createPrivateFolder(folder);
-            if (founds && disk.exists(backup)) {
+            if (founds && space.isEverywhere() && disk.exists(backup)) {
                 SpaceBackup.load(backup, folder, node.encryption(), disk);
             } else {
                 furnish.accept(founds);

@@ -4,6 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -22,23 +25,29 @@ import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.BackupSource;
-import meridian.component.Formats;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.server.Refusal;
+import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.store.StoreConfig;
 import meridian.store.SystemKeys;
 import meridian.store.Transaction;
+import meridian.store.apply.State;
+import meridian.store.log.Part;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 
 /** Backs up the clients' spaces, and restores the current keys of one into a new space. They get new revisions; leased keys are left out. */
-record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeContext node) implements BackupSource {
+record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoints checkpoints, NodeContext node)
+        implements BackupSource {
     private static final int PUTS_AT_ONCE = 32;
+    private static final int BATCHES_AT_ONCE = 8;
+    private static final int BATCH_BYTES_MAX = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** Components act on these keys: a copy of an outbox would send its messages again. */
@@ -49,23 +58,20 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
         return SpaceBackup.KIND;
     }
 
-    /** A full disk would stop the node. The copies, and the test restore's file and state, each take up to the size of the spaces. */
     @Override
     public void backUp(Items items) {
-        SystemGroup first = context.first();
-        Refusal.unless(SpaceBackup.pending(first.catalogue(), node).isEmpty(), PendingRestore.MESSAGE);
-        long needed = 3
-                * Stream.concat(
-                                Stream.of(first.control().store()),
-                                first.catalogue().ofClients().stream()
-                                        .flatMap(space -> host.stores.store(space.number()).stream()))
-                        .mapToLong(store -> store.status().sizeOnDisk())
-                        .sum();
-        Refusal.unless(
-                node.diskAlarm().reserve().available() >= needed,
-                "A backup needs " + Formats.bytes(needed) + " free in " + node.folder()
-                        + ", besides node.disk-reserve.");
-        new SpaceExport(context, host, node).write(items);
+        Refusal.unless(SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), PendingRestore.MESSAGE);
+        new SpaceExport(context, host, checkpoints, node).write(items);
+    }
+
+    @Override
+    public void read(Part part, Records out) {
+        checkpoints.read(part, out::write);
+    }
+
+    @Override
+    public boolean restoreOnNode(Sections backup) {
+        return new ShardLoader(context.first(), node).loadAll(backup);
     }
 
     @Override
@@ -80,14 +86,16 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
         Store store = create(name, records.next());
         while (records.hasNext()) {
             String group = Bytes.wrap(records.next()).toUtf8();
-            Stream<byte[]> rows = BackupSource.untilEmpty(records);
             if (group.endsWith(SpaceBackup.SNAPSHOT)) {
-                restoreGroup(rows.iterator(), store);
+                restoreGroup(records, store);
             } else {
-                putAll(
-                        rows.filter(_ -> group.endsWith(SpaceBackup.REGISTERS))
+                // A transaction in a Paxos space has only one key.
+                writeAll(
+                        BackupSource.untilEmpty(records)
+                                .filter(_ -> group.endsWith(SpaceBackup.REGISTERS))
                                 .map(ByteReader::new)
-                                .map(row -> Operation.Put.of(row.bytes(), row.bytes())),
+                                .map(row -> Transaction.of(Operation.Put.of(row.bytes(), row.bytes()))),
+                        PUTS_AT_ONCE,
                         store);
             }
         }
@@ -129,27 +137,27 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
                 .orElse(original);
     }
 
-    private void restoreGroup(Iterator<byte[]> rows, Store store) {
+    /** Only one group is on the local disk at a time. */
+    private void restoreGroup(Iterator<byte[]> records, Store store) {
         Disk disk = node.environment().disk();
         Path scratch = node.folder().resolve("spaces").resolve("import");
-        disk.delete(scratch);
-        disk.createPrivateFolder(scratch);
-        try (StoreMachine machine = SpaceBackup.openScratch(scratch, node.encryption(), disk)) {
-            machine.installRows(rows);
+        try (StoreMachine machine = SpaceBackup.open(records, scratch, node.encryption(), node.encryption(), disk)) {
             KeyRange range = machine.shard().range().orElse(KeyRange.ALL).intersect(SystemKeys.OF_CLIENTS);
             try (View view = machine.view()) {
-                putAll(
-                        Stream.iterate(
-                                        view.scan(range, PUTS_AT_ONCE, 0),
-                                        page -> !page.isEmpty(),
-                                        page -> view.scan(
-                                                new KeyRange(
-                                                        page.getLast().key().successor(), range.end()),
-                                                PUTS_AT_ONCE,
-                                                0))
-                                .flatMap(List::stream)
-                                .filter(each -> each.lease() == 0 && !each.key().startsWith(RESERVED))
-                                .map(each -> Operation.Put.of(each.key(), each.value())),
+                Iterator<KeyValue> keys = Stream.iterate(
+                                view.scan(range, PUTS_AT_ONCE, 0),
+                                page -> !page.isEmpty(),
+                                page -> view.scan(
+                                        new KeyRange(page.getLast().key().successor(), range.end()), PUTS_AT_ONCE, 0))
+                        .flatMap(List::stream)
+                        .filter(each -> each.lease() == 0 && !each.key().startsWith(RESERVED))
+                        .iterator();
+                Deque<KeyValue> ahead = new ArrayDeque<>();
+                writeAll(
+                        Stream.generate(() -> nextBatch(keys, ahead))
+                                .takeWhile(puts -> !puts.isEmpty())
+                                .map(puts -> new Transaction(List.of(), puts, List.of())),
+                        BATCHES_AT_ONCE,
                         store);
             }
         } finally {
@@ -157,16 +165,38 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, NodeCont
         }
     }
 
-    private static void putAll(Stream<Operation.Put> puts, Store store) {
-        puts.gather(Gatherers.mapConcurrent(PUTS_AT_ONCE, put -> put(put, store)))
+    /**
+     * Returns as many puts as fit into a request; none at the end.
+     *
+     * @param ahead has the key that did not fit into the previous batch
+     */
+    private List<Operation> nextBatch(Iterator<KeyValue> keys, Deque<KeyValue> ahead) {
+        StoreConfig.Requests limits = context.first().store().requests();
+        List<Operation> puts = new ArrayList<>();
+        long room = Math.min(BATCH_BYTES_MAX, limits.bytesMax() / 2);
+        while (puts.size() < limits.operationsMax() && (!ahead.isEmpty() || keys.hasNext())) {
+            KeyValue next = ahead.isEmpty() ? keys.next() : ahead.remove();
+            room -= State.sizeOf(next.key(), next.value());
+            if (room < 0 && !puts.isEmpty()) {
+                ahead.add(next);
+                break;
+            }
+            puts.add(Operation.Put.of(next.key(), next.value()));
+        }
+        return puts;
+    }
+
+    private static void writeAll(Stream<Transaction> transactions, int atOnce, Store store) {
+        transactions
+                .gather(Gatherers.mapConcurrent(atOnce, puts -> write(puts, store)))
                 .forEach(reply -> Refusal.unless(reply instanceof Reply.Done<?>, "Failed to write a key: " + reply));
     }
 
     /** Repeated through an election or a split, since each key is written with one value. */
-    private static Reply<?> put(Operation.Put put, Store store) {
+    private static Reply<?> write(Transaction puts, Store store) {
         AtomicReference<Reply<?>> last = new AtomicReference<>();
         Poll.until(TIMEOUT, () -> {
-            last.set(store.transact(Transaction.of(put)).join());
+            last.set(store.transact(puts).join());
             return last.get() instanceof Reply.Done<?> || last.get() instanceof Reply.Refused<?>;
         });
         return Objects.requireNonNull(last.get());

@@ -66,7 +66,7 @@ class VerifierTest {
             machine.exportRows(row -> rows.add(new String(row, StandardCharsets.ISO_8859_1)
                     .replace("right", "wrong")
                     .getBytes(StandardCharsets.ISO_8859_1)));
-            machine.installRows(rows.iterator());
+            machine.installRows(rows::forEach);
         }
         cluster.start();
     }

@@ -41,6 +41,9 @@ public record BackupConfig(
                         "168h",
                         "How often the leader reads the whole newest backup, as `meridian backup verify` does. 0s: never."),
                 fields.value(
-                        "rate", Kinds.BYTES_OR_NONE, "64MiB", "Bytes per second that a backup reads; 0 for no limit."));
+                        "rate",
+                        Kinds.BYTES_OR_NONE,
+                        "64MiB",
+                        "Bytes per second that a backup reads from each node; 0 for no limit."));
     }
 }

@@ -24,7 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes one backup of the cluster on this node. */
-record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task task, Meter meter) {
+record BackupRun(
+        NodeContext node, BackupState state, BackupConfig config, Task task, Meter meter, PartUploads uploads) {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
     private static final int ITEMS_SUMMARIZED = 100;
 
@@ -67,9 +68,11 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
         Path scratch = node.folder().resolve("backup/scratch");
         disk.delete(scratch);
         disk.createPrivateFolder(scratch);
-        try (BackupWriter writer = new BackupWriter(repository, scratch.resolve("index"), node.environment(), meter)) {
-            boolean incremental =
-                    writer.reuseExisting(task.kind() == Task.Kind.FULL_BACKUP ? Duration.ZERO : config.fullEvery());
+        repository.announce(task.id());
+        try (BackupWriter writer = new BackupWriter(
+                repository, scratch.resolve("index"), node.environment(), meter, uploads.of(task, repository))) {
+
+            writer.reuseExisting(task.kind() == Task.Kind.FULL_BACKUP ? Duration.ZERO : config.fullEvery());
             Set<String> elsewhere = new TreeSet<>(kinds);
             for (BackupSource source : node.report().backupSources()) {
                 elsewhere.remove(source.kind());
@@ -81,30 +84,11 @@ record BackupRun(NodeContext node, BackupState state, BackupConfig config, Task 
             }
             elsewhere.forEach(kind -> writer.addError(kind, "Its component runs only on other nodes."));
             Manifest manifest = writer.finish();
-            if (!incremental) {
-                testRestore(repository, manifest, scratch.resolve("test"), disk);
-            }
             state.fenced(task, _ -> {});
             return writer.commit(task.id(), manifest);
         } finally {
             disk.delete(scratch);
         }
-    }
-
-    /** Loads the backup's spaces with the code of a real restore. Nothing else can be restored without the spaces. */
-    private void testRestore(Repository repository, Manifest manifest, Path folder, Disk disk) {
-        meter.begin("test restore");
-        manifest.stored().stream()
-                .filter(item -> item.kind().equals(SpaceBackup.KIND))
-                .forEach(space -> {
-                    disk.createFolders(folder);
-                    SpaceBackup.unpack(
-                            repository.records(space, _ -> meter.requireWanted()), folder, node.encryption(), disk);
-                    disk.list(folder)
-                            .forEach(file -> SpaceBackup.load(
-                                    file, folder.resolve(file.getFileName() + ".loaded"), node.encryption(), disk));
-                    disk.delete(folder);
-                });
     }
 
     private void prune(Repository repository, Backup backup, Optional<Keyring> keyring) {

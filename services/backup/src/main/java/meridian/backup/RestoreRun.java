@@ -25,17 +25,21 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
     private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
     private BackupSource source(String kind) {
+        return source(node, kind);
+    }
+
+    static BackupSource source(NodeContext node, String kind) {
         return node.report().backupSources().stream()
                 .filter(each -> each.kind().equals(kind))
                 .findFirst()
-                .orElseThrow(() -> new Refusal(
-                        "The configuration of " + task.node() + " does not enable the component for a " + kind + "."));
+                .orElseThrow(() -> new Refusal("The configuration of "
+                        + node.links().self() + " does not enable the component for a " + kind + "."));
     }
 
     /**
-     * Restores all items but the spaces, which the nodes started with. An item that fails does not hold up the others.
+     * Restores all items but the spaces, and waits for the nodes to fetch their shards. An item that fails does not hold up the others.
      */
-    void restoreCluster(BackupConfig config) throws InterruptedException {
+    void restoreCluster(BackupConfig config, ShardRestore shards) throws InterruptedException {
         RestoreSource from = RestoreSource.JSON.decode().apply(node.restore().description());
         Repository repository = from.open(config.to(), node.environment().disk());
         List<Manifest.Item> missing = repository.manifest(repository.find(from.backup())).stored().stream()
@@ -55,6 +59,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
             }
         }
         Refusal.unless(errors.isEmpty(), String.join(" ", errors.values()));
+        shards.awaitAll(meter);
     }
 
     /** An item that is restored after those that depend on it may be useless, so it is retried at once. */
@@ -75,13 +80,10 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
 
     void restoreItem(Repository repository) throws InterruptedException, ExecutionException {
         BackupApi.RestoreItem wanted = Objects.requireNonNull(task.item());
-        String title = wanted.kind() + " " + wanted.name();
-        Manifest.Item item = repository.manifest(repository.find(wanted.backup())).stored().stream()
-                .filter(each -> each.title().equals(title))
-                .findFirst()
-                .orElseThrow(() -> new Refusal("The backup has no " + title + ": see meridian backup show."));
+        Manifest.Item item =
+                repository.manifest(repository.find(wanted.backup())).item(wanted.kind(), wanted.name());
         meter.expect(2 * item.bytes());
-        meter.begin("verifying " + title);
+        meter.begin("verifying " + item.title());
         repository.verify(item, meter::skipped);
         // After a restart of the node, what exists under the name is this task's own work.
         if (!state.creating.get().equals(Optional.of(task.id()))) {

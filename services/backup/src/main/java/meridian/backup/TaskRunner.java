@@ -31,6 +31,8 @@ final class TaskRunner implements AutoCloseable {
     private final BackupState state;
     private final Supplier<BackupConfig> config;
     private final Rpc<Boolean, Report> reports;
+    private final PartUploads uploads;
+    private final ShardRestore shards;
     private final Job job;
     private final Runnable unwatch;
     private volatile Optional<Meter> meter = Optional.empty();
@@ -47,6 +49,8 @@ final class TaskRunner implements AutoCloseable {
         this.node = node;
         this.state = state;
         this.config = config;
+        this.uploads = new PartUploads(node, state, config);
+        this.shards = new ShardRestore(node, config);
         this.reports = node.cluster()
                 .rpc(
                         Rpc.Spec.of("backup-report", Boolean.class, Report.class),
@@ -125,9 +129,9 @@ final class TaskRunner implements AutoCloseable {
     private void execute(Task task, Meter counting) throws InterruptedException, ExecutionException {
         switch (task.kind()) {
             case BACKUP, FULL_BACKUP ->
-                new BackupRun(node, state, config.get(), task, counting).run(repository(), kindsOfAllNodes());
+                new BackupRun(node, state, config.get(), task, counting, uploads).run(repository(), kindsOfAllNodes());
             case RESTORE_ITEM -> new RestoreRun(node, state, task, counting).restoreItem(repository());
-            case RESTORE_CLUSTER -> new RestoreRun(node, state, task, counting).restoreCluster(config.get());
+            case RESTORE_CLUSTER -> new RestoreRun(node, state, task, counting).restoreCluster(config.get(), shards);
         }
     }
 

@@ -1,13 +1,13 @@
 package meridian.store.state;
 
 import java.nio.file.Path;
-import java.util.Iterator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
-import meridian.base.Invariant;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Database;
@@ -16,25 +16,15 @@ import meridian.store.rocks.Scan;
 import meridian.store.rocks.StorageConfig;
 import meridian.store.rocks.Stored;
 
-/** A state as a sequence of decrypted rows. Unlike RocksDB's files, which a compaction rewrites, most of it stays the same between two backups. */
+/** A state as a sequence of decrypted rows, from which a restore writes it again under another data key. */
 final class StateRows {
-    /** The positions are stored in backups. */
-    private static final List<ColumnFamily> FAMILIES = List.of(
-            ColumnFamily.META,
-            ColumnFamily.SESSIONS,
-            ColumnFamily.ACCESS,
-            ColumnFamily.LEASES,
-            ColumnFamily.LATEST,
-            ColumnFamily.HISTORY,
-            ColumnFamily.CHANGES);
+    private static final List<ColumnFamily> FAMILIES = List.of(ColumnFamily.values());
 
     private static final int BATCH_BYTES = 1 << 20;
 
     private StateRows() {}
 
     static void read(Stored stored, Consumer<byte[]> out) {
-        Invariant.check(FAMILIES.size() == ColumnFamily.values().length, "a column family is missing from backups");
-
         for (int family = 0; family < FAMILIES.size(); family++) {
             try (Scan scan = stored.sweep(FAMILIES.get(family))) {
                 for (; scan.isValid(); scan.next()) {
@@ -48,20 +38,30 @@ final class StateRows {
         }
     }
 
+    private static void writeBatch(List<byte[]> rows, Database database) {
+        BatchBuilder batch = database.batch(BATCH_BYTES);
+        rows.stream()
+                .map(ByteReader::new)
+                .forEach(row -> batch.put(FAMILIES.get(row.u8()), row.byteArray(), row.byteArray()));
+        database.write(batch);
+    }
+
     /** Creates the files of a snapshot in a new folder. */
-    static void write(Iterator<byte[]> rows, Path folder, StorageConfig config, Disk disk) {
+    static void write(Consumer<Consumer<byte[]>> rows, Path folder, StorageConfig config, Disk disk) {
         disk.createFolders(folder);
         Database database = Database.open(folder, config, () -> {});
         try {
-            while (rows.hasNext()) {
-                BatchBuilder batch = database.batch(BATCH_BYTES);
-                for (int bytes = 0; bytes < BATCH_BYTES && rows.hasNext(); ) {
-                    ByteReader row = new ByteReader(rows.next());
-                    batch.put(FAMILIES.get(row.u8()), row.byteArray(), row.byteArray());
-                    bytes += row.position();
+            List<byte[]> pending = new ArrayList<>();
+            AtomicLong bytes = new AtomicLong();
+            rows.accept(row -> {
+                pending.add(row);
+                if (bytes.addAndGet(row.length) >= BATCH_BYTES) {
+                    writeBatch(pending, database);
+                    pending.clear();
+                    bytes.set(0);
                 }
-                database.write(batch);
-            }
+            });
+            writeBatch(pending, database);
             database.flush();
         } finally {
             database.release();

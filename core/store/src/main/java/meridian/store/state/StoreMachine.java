@@ -2,7 +2,6 @@ package meridian.store.state;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -294,7 +293,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     }
 
     /** Replaces the state with one that was exported, possibly under another data key. */
-    public void installRows(Iterator<byte[]> rows) {
+    public void installRows(Consumer<Consumer<byte[]>> rows) {
         Path folder = folders.snapshots().resolve("rows");
         StateRows.write(rows, folder, config, disk);
         install(folder);

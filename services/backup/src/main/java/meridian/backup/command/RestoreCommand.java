@@ -1,10 +1,12 @@
 package meridian.backup.command;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.backup.RestoreSource;
+import meridian.backup.ShardRestore;
 import meridian.backup.repository.Backup;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "For several machines restore the same backup on each, with --name, before any node is started. This restores the",
-            "spaces. The nodes fetch all other data from the same location when they start.",
+            "spaces that all nodes have. When they start, the nodes fetch their shards and all other data from the same location.",
             "",
             "Examples:",
             "  meridian backup restore https://s3.example.org/backups/prod --data /tmp/restored --base-port 5000",
@@ -78,7 +80,7 @@ final class RestoreCommand extends LocationCommand {
         }
     }
 
-    /** Unpacks the spaces. Returns the file that makes the nodes restore the other items, if there are any. */
+    /** Unpacks the spaces that all nodes have. Returns the files that make the nodes restore the other items, if there are any. */
     private Map<String, byte[]> unpack(Repository locked, Backup backup, Path scratch) {
         Optional<EncryptionConfig> configured = target.keys()
                 .map(keys -> new EncryptionConfig(new MasterKeys(keys.file(), keys.command()), keys.keyring()));
@@ -99,16 +101,28 @@ final class RestoreCommand extends LocationCommand {
                 .toList();
         verify(repository, skipVerify ? List.of() : others);
         Encryption encryption = configured.map(config -> unlock(config, locked)).orElse(Encryption.NONE);
-        manifest.stored().stream()
-                .filter(item -> item.kind().equals(SpaceBackup.KIND))
-                .forEach(space -> SpaceBackup.unpack(repository.records(space, _ -> {}), scratch, encryption, disk));
-        if (others.isEmpty()) {
+        List<Manifest.Item> sharded = new ArrayList<>();
+        for (Manifest.Item item : manifest.stored()) {
+            if (item.kind().equals(SpaceBackup.KIND)
+                    && !SpaceBackup.unpack(
+                            sections -> repository.records(item, sections, _ -> {}),
+                            scratch,
+                            repository.encryption(),
+                            encryption,
+                            disk)) {
+                sharded.add(item);
+            }
+        }
+        verify(repository, skipVerify ? List.of() : sharded);
+        if (others.isEmpty() && sharded.isEmpty()) {
             return Map.of();
         }
-        screen.remark("When the nodes start they fetch " + Formats.count(others.size(), "more item") + " from "
-                + location().url() + ", which they must be able to read.");
-        return Map.of(
-                PendingRestore.FILE, RestoreSource.JSON.encode().apply(RestoreSource.of(backup, location(), keys)));
+        screen.remark("When the nodes start they fetch " + Formats.count(others.size() + sharded.size(), "more item")
+                + " from " + location().url() + ", which they must be able to read.");
+        byte[] source = RestoreSource.JSON.encode().apply(RestoreSource.of(backup, location(), keys));
+        return sharded.isEmpty()
+                ? Map.of(PendingRestore.FILE, source)
+                : Map.of(PendingRestore.FILE, source, ShardRestore.FILE, source);
     }
 
     /** A machine without a keyring takes that of the backup. */

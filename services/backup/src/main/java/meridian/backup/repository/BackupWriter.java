@@ -11,11 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Clock;
 import meridian.base.Environment;
 import meridian.component.BackupSource;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
+import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +34,7 @@ public final class BackupWriter implements AutoCloseable {
     private final Repository repository;
     private final Clock clock;
     private final Listener listener;
+    private final Uploader uploader;
     private final PackWriter packs;
     private final List<Manifest.Item> items = new ArrayList<>();
     private final List<String> errors = new ArrayList<>();
@@ -43,21 +52,46 @@ public final class BackupWriter implements AutoCloseable {
         void skipped(long bytes);
     }
 
-    public BackupWriter(Repository repository, Path scratch, Environment machine, Listener listener) {
+    /** Runs {@link BackupWriter#upload} on a suitable node. Several threads call it. */
+    public interface Uploader {
+        Uploaded upload(String kind, BackupSource.Part part);
+    }
+
+    /** The packs of a part, and the size of their files. */
+    public record Uploaded(List<Long> packs, long bytes) {}
+
+    /** Uploads a part into packs of its own, so that they are either used in full or not at all. */
+    public static Uploaded upload(
+            Repository repository,
+            BackupSource source,
+            BackupSource.Part part,
+            Environment machine,
+            Listener listener) {
+        AtomicLong bytes = new AtomicLong();
+        try (PackWriter own = new PackWriter(repository, Optional.empty(), machine, bytes::addAndGet)) {
+            new RecordWriter(own, listener).writeImmutable(part.identity(), out -> source.read(part, out));
+            own.flush();
+            Tree tree = own.findImmutable(RecordWriter.label(part.identity())).orElseThrow();
+            return new Uploaded(List.copyOf(tree.packs().keySet()), bytes.get());
+        }
+    }
+
+    public BackupWriter(
+            Repository repository, Path scratch, Environment machine, Listener listener, Uploader uploader) {
+        this.uploader = uploader;
         this.repository = repository;
         this.clock = machine.clock();
         this.listener = listener;
         this.fullMillis = clock.unixMillis();
-        this.packs = new PackWriter(repository, scratch, machine, bytes -> uploadedBytes += bytes);
+        this.packs = new PackWriter(repository, Optional.of(scratch), machine, bytes -> uploadedBytes += bytes);
     }
 
     /**
      * Loads the indexes of the reusable packs.
      *
      * @param fullEvery how old the last full backup may be
-     * @return false if this is a full backup
      */
-    public boolean reuseExisting(Duration fullEvery) {
+    public void reuseExisting(Duration fullEvery) {
         Set<Long> present = repository.usablePacks();
         Set<Long> unreferenced = new HashSet<>(present);
         Map<Long, Long> previous = new HashMap<>();
@@ -75,12 +109,11 @@ public final class BackupWriter implements AutoCloseable {
         }
         unreferenced.forEach(pack -> packs.reuse(pack, Long.MAX_VALUE));
         if (previous.isEmpty() || fullMillis - chain >= fullEvery.toMillis()) {
-            return false;
+            return;
         }
         fullMillis = chain;
         previous.keySet().retainAll(present);
         previous.forEach(packs::reuse);
-        return true;
     }
 
     /** Writes the items of a source, or throws. */
@@ -103,11 +136,65 @@ public final class BackupWriter implements AutoCloseable {
                 leaveOut(name, reason, true);
             }
 
+            @Override
+            public void upload(List<BackupSource.Part> parts, Consumer<BackupSource.Part> stored) {
+                uploadAll(source.kind(), parts, stored);
+            }
+
             private void leaveOut(String name, String reason, boolean failed) {
                 items.add(new Manifest.Item(
                         source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, "", failed));
             }
         });
+    }
+
+    /** Each node uploads one part at a time. All threads have ended when this returns or throws. */
+    private void uploadAll(String kind, List<BackupSource.Part> parts, Consumer<BackupSource.Part> stored) {
+        if (parts.isEmpty()) {
+            return;
+        }
+        listener.begin("the files of each " + kind);
+        AtomicLong progress = new AtomicLong();
+        AtomicReference<RuntimeException> failure = new AtomicReference<>();
+        Consumer<BackupSource.Part> step = part -> {
+            try {
+                if (!has(part)) {
+                    adopt(uploader.upload(kind, part), part);
+                }
+                stored.accept(part);
+                listener.skipped(part.bytes());
+                progress.addAndGet(part.bytes());
+            } catch (RuntimeException e) {
+                failure.compareAndSet(null, e);
+            }
+        };
+        // The parts that are already stored come first, so that their nodes can release them at once.
+        Map<Boolean, List<BackupSource.Part>> known = parts.stream().collect(Collectors.partitioningBy(this::has));
+        try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("backup-parts"))) {
+            Stream.of(true, false)
+                    .flatMap(each -> known.getOrDefault(each, List.of()).stream())
+                    .collect(Collectors.groupingBy(BackupSource.Part::node))
+                    .values()
+                    .forEach(ofNode -> threads.execute(() -> ofNode.stream()
+                            .takeWhile(_ -> failure.get() == null)
+                            .forEach(step)));
+        }
+        // The parts are counted again when their items refer to them.
+        listener.skipped(-progress.get());
+        RuntimeException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    private synchronized boolean has(BackupSource.Part part) {
+        return packs.findImmutable(RecordWriter.label(part.identity())).isPresent();
+    }
+
+    private synchronized void adopt(Uploaded uploaded, BackupSource.Part part) {
+        uploaded.packs.forEach(pack -> packs.reuse(pack, Long.MAX_VALUE));
+        uploadedBytes += uploaded.bytes;
+        Refusal.unless(has(part), "The files that " + part.node() + " has uploaded are missing or damaged.");
     }
 
     /** Adds a source like {@link #add}, but a failure of the source only makes the backup partial. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import meridian.server.Refusal;
 
 /**
  * What a backup contains.
@@ -51,6 +52,14 @@ public record Manifest(
 
     public List<Item> stored() {
         return items.stream().filter(item -> !item.root.isEmpty()).toList();
+    }
+
+    public Item item(String kind, String name) {
+        return stored().stream()
+                .filter(each -> each.kind.equals(kind) && each.name.equals(name))
+                .findFirst()
+                .orElseThrow(
+                        () -> new Refusal("The backup has no " + kind + " " + name + ": see meridian backup show."));
     }
 
     public long bytes() {

@@ -31,7 +31,11 @@ final class PackWriter implements AutoCloseable {
     private final ChunkCodec codec;
     private final Randomness randomness;
     private final LongConsumer uploaded;
-    private final LocalTable index;
+    private final Optional<LocalTable> index;
+
+    /** Rows of the index are written in batches, because each write waits for the disk. */
+    private final Map<Bytes, Bytes> unwritten = new HashMap<>();
+
     private final Set<Long> usable = new HashSet<>();
 
     // The pack that is being filled, and its index.
@@ -40,13 +44,16 @@ final class PackWriter implements AutoCloseable {
     private long pack;
     private boolean failed;
 
-    PackWriter(Repository repository, Path scratch, Environment machine, LongConsumer uploaded) {
+    /** @param scratch the folder of the index; empty for a writer of so few chunks that their index fits into memory */
+    PackWriter(Repository repository, Optional<Path> scratch, Environment machine, LongConsumer uploaded) {
         this.repository = repository;
         this.codec = new ChunkCodec(repository.encryption());
         this.randomness = machine.randomness();
         this.uploaded = uploaded;
-        LocalTable.create(scratch, MEMORY, machine.disk());
-        this.index = new LocalTable(scratch, MEMORY, machine.disk());
+        this.index = scratch.map(folder -> {
+            LocalTable.create(folder, MEMORY, machine.disk());
+            return new LocalTable(folder, MEMORY, machine.disk());
+        });
         begin();
     }
 
@@ -71,16 +78,25 @@ final class PackWriter implements AutoCloseable {
                         while (in.hasMore()) {
                             rows.put(in.bytes(), in.bytes());
                         }
-                        index.write(List.of(), rows);
+                        remember(rows);
                         usable.add(existing);
                     }
                 });
     }
 
+    private void remember(Map<Bytes, Bytes> rows) {
+        unwritten.putAll(rows);
+        if (index.isPresent() && unwritten.size() >= ENTRIES_MAX) {
+            index.get().write(List.of(), unwritten);
+            unwritten.clear();
+        }
+    }
+
     private Optional<ByteReader> find(Bytes key) {
         return Optional.ofNullable(entries.get(key))
+                .or(() -> Optional.ofNullable(unwritten.get(key)))
                 .map(entry -> new ByteReader(entry.array()))
-                .or(() -> index.get(key));
+                .or(() -> index.flatMap(table -> table.get(key)));
     }
 
     ChunkRef add(byte[] chunk) {
@@ -128,13 +144,13 @@ final class PackWriter implements AutoCloseable {
         entries.forEach((key, value) -> list.bytes(key).bytes(value));
         uploaded.accept(
                 (long) bytes.length + repository.putChecked(Repository.file(Repository.INDEXES, pack), list.toArray()));
-        index.write(List.of(), entries);
+        remember(entries);
         failed = false;
         begin();
     }
 
     @Override
     public void close() {
-        index.close();
+        index.ifPresent(LocalTable::close);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import meridian.base.ByteReader;
 import meridian.command.Failure;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ final class RecordReader implements Iterator<byte[]> {
 
     private final Repository repository;
     private final ChunkCodec codec;
+    private final Predicate<String> sections;
     private final LongConsumer progress;
     private final Deque<ByteReader> path = new ArrayDeque<>();
     private final SequencedMap<Block, byte[]> blocks = new LinkedHashMap<>();
@@ -30,7 +32,8 @@ final class RecordReader implements Iterator<byte[]> {
 
     private record Block(String file, long start) {}
 
-    RecordReader(Repository repository, ChunkRef root, LongConsumer progress) {
+    RecordReader(Repository repository, ChunkRef root, Predicate<String> sections, LongConsumer progress) {
+        this.sections = sections;
         this.repository = repository;
         this.codec = new ChunkCodec(repository.encryption());
         this.progress = progress;
@@ -46,6 +49,13 @@ final class RecordReader implements Iterator<byte[]> {
                     case RecordWriter.RECORD -> next = chunk.byteArray();
                     case RecordWriter.REFERENCE -> enter(ChunkRef.read(chunk));
                     case RecordWriter.IDENTITY -> chunk.bytes();
+                    case RecordWriter.SECTION -> {
+                        boolean wanted = sections.test(chunk.text());
+                        ChunkRef root = ChunkRef.read(chunk);
+                        if (wanted) {
+                            enter(root);
+                        }
+                    }
                     default -> path.pop();
                 }
             }

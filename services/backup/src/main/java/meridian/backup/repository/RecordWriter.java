@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import meridian.base.ByteWriter;
+import meridian.base.Bytes;
 import meridian.base.SplitMix;
 import meridian.component.BackupSource;
 
@@ -20,6 +21,7 @@ class RecordWriter implements BackupSource.Records {
     static final int RECORD = 0;
     static final int REFERENCE = 1;
     static final int IDENTITY = 2;
+    static final int SECTION = 3;
 
     private static final int CHUNK_BYTES_MIN = 1 << 10;
     private static final int CHUNK_BYTES_MEAN = 8 << 10;
@@ -54,7 +56,7 @@ class RecordWriter implements BackupSource.Records {
 
     @Override
     public void writeImmutable(String identity, Consumer<BackupSource.Records> content) {
-        byte[] label = new ByteWriter(1 << 7).u8(IDENTITY).text(identity).toArray();
+        byte[] label = label(identity);
         Optional<Tree> known = packs.findImmutable(label);
         known.ifPresent(tree -> listener.skipped(tree.bytes()));
         Tree tree = known.orElseGet(() -> {
@@ -67,6 +69,23 @@ class RecordWriter implements BackupSource.Records {
         bytes += tree.bytes();
         tree.addUsageTo(used);
         refer(0, tree.root());
+    }
+
+    static byte[] label(String identity) {
+        return new ByteWriter(1 << 7).u8(IDENTITY).text(identity).toArray();
+    }
+
+    @Override
+    public void writeSection(String name, Consumer<BackupSource.Records> content) {
+        RecordWriter section = new RecordWriter(packs, listener);
+        content.accept(section);
+        Tree tree = section.close();
+        bytes += tree.bytes();
+        tree.addUsageTo(used);
+        add(
+                0,
+                tree.root().write(new ByteWriter(1 << 7).u8(SECTION).text(name)).toArray(),
+                Bytes.utf8(name).array());
     }
 
     private ChunkRef store(byte[] chunk) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +36,7 @@ import meridian.server.encryption.MasterKeys;
  * packs/XX/ID     chunks
  * packs/XX/ID.damaged
  * indexes/XX/ID   the chunks of a pack, written once the pack was read back
+ * NAME/started    shows other nodes that they have the same destination
  * NAME/manifest   a backup
  * </pre>
  */
@@ -43,6 +45,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     static final String INDEXES = "indexes/";
     private static final String KEYRINGS = "keyrings/";
     private static final String DAMAGED = ".damaged";
+    private static final String STARTED = "/started";
     private static final String LINEAGE = "lineage";
     private static final Pattern BACKUP_FILE = Pattern.compile("(" + Backup.NAME + ")/([^/]+)");
     private static final Rpc.Codec<Manifest> JSON = Rpc.Codec.json(Manifest.class);
@@ -68,6 +71,17 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                             ? "The backups there differ from this cluster in their encryption: choose another backup.to."
                             : "The backups there belong to another cluster: restore one, or choose another backup.to.");
         }
+    }
+
+    /** Marks this as the destination of a backup. Equal settings do not show that, since a path may be local to each machine. */
+    public void announce(String backup) {
+        if (!isAnnounced(backup)) {
+            storage.put(backup + STARTED, Bytes.utf8(backup).array());
+        }
+    }
+
+    public boolean isAnnounced(String backup) {
+        return read(backup + STARTED).isPresent();
     }
 
     /** Keeps later backups from reusing the pack, and returns the error for its reader. */
@@ -204,7 +218,12 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
 
     /** Each chunk is verified before its first record is returned. */
     public Iterator<byte[]> records(Manifest.Item item, LongConsumer progress) {
-        return new RecordReader(this, ChunkRef.parse(item.root()), progress);
+        return records(item, _ -> true, progress);
+    }
+
+    /** Returns the records of an item, and skips the sections whose names are not accepted. */
+    public Iterator<byte[]> records(Manifest.Item item, Predicate<String> sections, LongConsumer progress) {
+        return new RecordReader(this, ChunkRef.parse(item.root()), sections, progress);
     }
 
     public void verify(Manifest.Item item, LongConsumer progress) {
@@ -229,6 +248,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
                 used.addAll(manifest(each).packs().keySet());
             }
         }
+        files.stream().filter(file -> file.matches(Backup.NAME + STARTED)).forEach(storage::delete);
         // After a partial backup, the unused packs are what the next one resumes from.
         for (String folder : newest.isComplete() ? List.of(INDEXES, PACKS) : List.<String>of()) {
             ids(folder, files).stream()

@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,11 @@ class RepositoryTest {
         Instant time = Instant.EPOCH.plus(Duration.ofDays(++day));
         Source source = new Source(content);
         try (BackupWriter writer = new BackupWriter(
-                repository, home.resolve("index"), Environment.ofMachine().with(time::toEpochMilli), source)) {
+                repository,
+                home.resolve("index"),
+                Environment.ofMachine().with(time::toEpochMilli),
+                source,
+                (_, part) -> BackupWriter.upload(repository, source, part, Environment.ofMachine(), source))) {
             writer.reuseExisting(MONTH);
             writer.tryAdd(source);
             return writer.commit(Backup.name(time, "n1"), writer.finish());
@@ -142,6 +147,21 @@ class RepositoryTest {
 
         assertHas(backUp(records), records);
         assertHas(backUp(List.of()), List.of());
+    }
+
+    @Test
+    void a_section_that_is_skipped_is_not_downloaded() throws Exception {
+        List<byte[]> wanted = records(3, 100, 2);
+        Backup backup = backUp(out -> {
+            out.writeSection("large", section -> records(10, 1 << 20, 1).forEach(section::write));
+            out.writeSection("small", section -> wanted.forEach(section::write));
+        });
+        disk.delete(Collections.max(packs(), Comparator.comparingLong(disk::size)));
+
+        assertThat(repository.records(repository.manifest(backup).item("thing", "one"), "small"::equals, _ -> {}))
+                .toIterable()
+                .containsExactlyElementsOf(wanted);
+        assertThatThrownBy(() -> read(backup)).hasMessageContaining("damaged");
     }
 
     @Test

@@ -1,0 +1,61 @@
+package meridian.spaces;
+
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import meridian.base.Disk;
+import meridian.component.BackupSource;
+import meridian.component.NodeContext;
+import meridian.store.state.StoreMachine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Loads the groups that only some nodes have from a backup, once the restored cluster has placed them. */
+record ShardLoader(SystemGroup first, NodeContext node) {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardLoader.class);
+
+    /** Returns whether this node has yet to load the group. It must not open it before, since it would start empty. */
+    boolean isMissing(Space space, Group group) {
+        return !space.isEverywhere()
+                && SpaceFolder.founds(group, first, node.environment().disk())
+                && node.environment().disk().exists(SpaceBackup.placed(space, group, node));
+    }
+
+    /** Loads this node's groups. Returns false if they are not placed yet. */
+    boolean loadAll(BackupSource.Sections backup) {
+        Catalogue catalogue = first.catalogue();
+        for (Group group : catalogue.assigned()) {
+            if (isMissing(catalogue.spaceOf(group), group)) {
+                load(catalogue.spaceOf(group), group.number(), backup);
+            }
+        }
+        return SpaceBackup.pending(catalogue, node).isEmpty();
+    }
+
+    private void load(Space space, int number, BackupSource.Sections backup) {
+        Disk disk = node.environment().disk();
+        Path scratch = node.folder().resolve("spaces").resolve("loading");
+        Iterator<byte[]> records = backup.read(space.name(), SpaceBackup.name(space, number));
+        // These are the catalogue entry and the name of the group.
+        records.next();
+        records.next();
+        try {
+            try (StoreMachine machine =
+                    SpaceBackup.open(records, scratch, backup.encryption(), node.encryption(), disk)) {
+                machine.reset(List.of());
+            }
+            Path folder = SpaceFolder.of(node, number);
+            // The group may have been deleted or moved meanwhile.
+            first.catalogue()
+                    .group(number)
+                    .filter(group -> isMissing(space, group))
+                    .ifPresent(group -> SpaceFolder.incarnation(space, group, first, node, _ -> {
+                        disk.rename(scratch.resolve(SpaceBackup.STORE), folder.resolve(SpaceBackup.STORE));
+                        disk.forceFolder(folder);
+                    }));
+            LOG.info("Restored group {} of space {}", number, space.name());
+        } finally {
+            disk.delete(scratch);
+        }
+    }
+}
