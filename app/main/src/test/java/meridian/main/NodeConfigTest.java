@@ -258,6 +258,7 @@ class NodeConfigTest {
                   user-quota: 3MiB
                   upkeep: 7s
                   garbage-grace: 0s
+                  extra-folders: [disk2]
                 registry:
                   startup: always
                   listen: 10.0.0.2:8501
@@ -482,7 +483,8 @@ class NodeConfigTest {
                                         1 << 30,
                                         3 << 20,
                                         Duration.ofSeconds(7),
-                                        Duration.ZERO),
+                                        Duration.ZERO,
+                                        List.of(FOLDER.resolve("disk2"))),
                                 registry(),
                                 new FlowConfig(
                                         Startup.ALWAYS,

@@ -24,7 +24,8 @@ public record FilesConfig(
         long memory,
         long userQuota,
         Duration upkeep,
-        Duration grace) {
+        Duration grace,
+        List<Path> extraFolders) {
     /** S3 clients sign their requests. */
     static final PortSpec PORT = PortSpec.of(9000, false);
 
@@ -79,11 +80,19 @@ public record FilesConfig(
                         "upkeep",
                         Kinds.PERIOD,
                         "2m",
-                        "The pause between passes of repair, garbage collection, lifecycle rules and counting; at least nine times as long as a pass."),
+                        "The pause between passes of repair, garbage collection, lifecycle rules and counting."),
                 fields.value(
                         "garbage-grace",
                         Kinds.PERIOD_OR_NONE,
-                        "30m",
-                        "How long the data of a deleted object is kept for downloads in progress."));
+                        "5m",
+                        "How long the data of a deleted object is kept for downloads in progress."),
+                fields
+                        .values(
+                                "extra-folders",
+                                Kinds.FILE,
+                                "Existing folders that store chunks besides the data folder, each on its own disk. If one fails, its chunks are fetched from other nodes.")
+                        .stream()
+                        .map(fields.folder()::resolve)
+                        .toList());
     }
 }

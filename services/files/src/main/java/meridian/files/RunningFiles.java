@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.base.Bytes;
@@ -24,6 +25,7 @@ import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
+import meridian.files.chunk.VolumeFolders;
 import meridian.files.chunk.Volumes;
 import meridian.files.maintenance.ChunkRepair;
 import meridian.files.maintenance.Maintenance;
@@ -57,6 +59,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     private final MetadataSpace metadata;
     private final MetaStore meta;
+    private final VolumeFolders folders;
     private final Volumes volumes;
     private final Maintenance upkeep;
     private final Notifier notifier;
@@ -84,11 +87,18 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         first = node.group();
         Spaces spaces = node.services().use(Spaces.class);
         metadata = new MetadataSpace(spaces);
-        volumes = new Volumes(
-                node.folder().resolve("files"),
+        folders = new VolumeFolders(
+                Stream.concat(
+                                Stream.of(node.folder().resolve("files")),
+                                config.extraFolders().stream()
+                                        .map(folder -> folder.resolve(
+                                                node.links().self().name())))
+                        .toList(),
                 node.environment().disk(),
                 node.diskAlarm().reserve());
-        meta = new MetaStore(metadata::store);
+        volumes = new Volumes(
+                folders, node.environment().disk(), node.environment().clock()::unixMillis);
+        meta = new MetaStore(metadata::store, node.environment());
         ObjectStore objects = new ObjectStore(
                 meta,
                 new Blobs(volumes, node.links(), this::members),
@@ -265,10 +275,19 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                     : new ComponentStatus(ComponentStatus.State.DISABLED, "");
         }
         long bad = badChunks();
-        if (bad > 0) {
+        if (bad > 0 && folders.failures().isEmpty()) {
             return new ComponentStatus(
                     ComponentStatus.State.DEGRADED,
                     port + bad + " chunks are missing or damaged: see `meridian files repair`");
+        }
+        Optional<String> failed = folders.failures().entrySet().stream()
+                .map(each -> "the folder " + each.getKey() + " has failed (" + each.getValue() + ")")
+                .reduce((one, other) -> one + ", " + other);
+        if (failed.isPresent()) {
+            return new ComponentStatus(
+                    ComponentStatus.State.DEGRADED,
+                    port + failed.get() + ": replace the disk"
+                            + (bad > 0 ? "; " + bad + " chunks are missing or damaged" : ""));
         }
         Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
         if (!down.isEmpty()) {

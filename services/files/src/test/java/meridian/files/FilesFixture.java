@@ -17,6 +17,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.access.Access;
@@ -33,6 +34,7 @@ import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
+import meridian.files.chunk.VolumeFolders;
 import meridian.files.chunk.Volumes;
 import meridian.files.maintenance.ChunkRepair;
 import meridian.files.meta.BodyEncryption;
@@ -52,8 +54,10 @@ import meridian.s3.Xml;
 import meridian.server.Listener;
 import meridian.server.Sockets;
 import meridian.server.streaming.StreamingServer;
+import meridian.store.KeyValue;
 import meridian.store.RangeQuery;
 import meridian.store.ReplicatedStore;
+import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.Transaction;
@@ -71,6 +75,9 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
 
     /** Sees each transaction before the store does. */
     volatile UnaryOperator<Transaction> beforeCommit = UnaryOperator.identity();
+
+    /** Counts the reads of the metadata, and the rows that scans return. */
+    final AtomicLong reads = new AtomicLong();
 
     volatile boolean fsyncLies;
     volatile boolean epochsHidden;
@@ -138,6 +145,14 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
             if (method.equals("transact")) {
                 return store.transact(beforeCommit.apply((Transaction) arguments[0]));
             }
+            reads.incrementAndGet();
+            if (method.equals("scan")) {
+                return store.scan((KeyRange) arguments[0], (int) arguments[1]).whenComplete((reply, _) -> {
+                    if (reply instanceof Reply.Done<List<KeyValue>> done) {
+                        reads.addAndGet(done.value().size());
+                    }
+                });
+            }
             boolean hides = epochsHidden
                     && method.equals("read")
                     && ((RangeQuery) arguments[0]).range().start().toUtf8().startsWith("w/");
@@ -163,16 +178,17 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         }
 
         private void start() {
+            Disk disk = around(
+                    Disk.class,
+                    Machine.disk(),
+                    (method, arguments, real) -> method.equals("create")
+                            ? observed((Path) arguments[0], (Disk.Appender) real.call())
+                            : real.call());
             volumes = new Volumes(
-                    folder,
-                    around(
-                            Disk.class,
-                            Machine.disk(),
-                            (method, arguments, real) -> method.equals("create")
-                                    ? observed((Path) arguments[0], (Disk.Appender) real.call())
-                                    : real.call()),
-                    new DiskReserve(Machine.disk(), folder, 0));
-            MetaStore meta = new MetaStore(FilesFixture.this::observedStore);
+                    new VolumeFolders(List.of(folder), disk, new DiskReserve(Machine.disk(), folder, 0)),
+                    disk,
+                    Machine.clock()::unixMillis);
+            MetaStore meta = new MetaStore(FilesFixture.this::observedStore, Environment.ofMachine());
             objects = new ObjectStore(
                     meta,
                     new Blobs(
@@ -230,7 +246,12 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         }
 
         ChunkRepair.Report upkeep() {
-            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(0, () -> false);
+            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(0);
+        }
+
+        /** Runs a pass as the background job does, with no chunk due for a scrub. */
+        ChunkRepair.Report pass(Duration grace) {
+            return new ChunkRepair(objects, volumes, id, grace).run(Long.MAX_VALUE);
         }
 
         @Override

@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
+import meridian.files.meta.Queues;
 import meridian.files.meta.Upload;
 import meridian.files.meta.Uploads;
 import meridian.s3.ObjectName;
@@ -50,7 +52,7 @@ class StorageFaultsTest extends WithFiles {
     private final Map<List<String>, Bytes> model = new LinkedHashMap<>();
 
     /** @param meanwhile runs when the data is on disk but has no row yet */
-    private record Given(InputStream bytes, long sizeMax, Runnable meanwhile) implements Payload {
+    record Given(InputStream bytes, long sizeMax, Runnable meanwhile) implements Payload {
         Given(Bytes bytes, Runnable meanwhile) {
             this(new ByteArrayInputStream(bytes.array()), bytes.length(), meanwhile);
         }
@@ -79,6 +81,9 @@ class StorageFaultsTest extends WithFiles {
             damage(random.pick(members()), random);
             requireModel();
             assertThat(upkeep()).allMatch(report -> report.missing() == 0);
+            requireUsage(new Bucket.Usage(
+                    model.keySet().stream().map(List::getFirst).distinct().count(),
+                    model.values().stream().mapToLong(Bytes::length).sum()));
         }
         for (Machinery node : members()) {
             node.cut = true;
@@ -87,10 +92,18 @@ class StorageFaultsTest extends WithFiles {
         model.keySet()
                 .forEach(each -> files.objects()
                         .delete(KEY.with(each.getFirst()), each.getLast(), ObjectStore.Precondition.NONE));
-        upkeep();
+        members().forEach(node -> node.pass(Duration.ZERO));
+        Queues queues = new Queues(files.objects().meta());
+        queues.retain(files.members.keySet(), files.objects().instant().plus(Duration.ofDays(1)));
+        requireUsage(Bucket.Usage.NONE);
         assertThat(members()).allMatch(node -> node.files().isEmpty());
         assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
                 .containsExactly("b/box");
+    }
+
+    private void requireUsage(Bucket.Usage expected) {
+        new Queues(files.objects().meta()).applyUsage();
+        assertThat(files.objects().buckets().get("box").usage()).isEqualTo(expected);
     }
 
     private List<Machinery> members() {

@@ -12,9 +12,11 @@ import meridian.base.Encryption;
 import meridian.base.KeyRange;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -83,7 +85,10 @@ public final class LocalTable implements AutoCloseable {
 
     /** The first ones of the range, in order. */
     public void scan(KeyRange range, int limit, BiConsumer<Bytes, ByteReader> each) {
-        try (RocksIterator rows = rocks.newIterator()) {
+        // Without the bound, the iterator would pass all deleted rows that follow the range.
+        try (Slice end = new Slice(range.end().array());
+                ReadOptions options = new ReadOptions();
+                RocksIterator rows = rocks.newIterator(range.hasEnd() ? options.setIterateUpperBound(end) : options)) {
             rows.seek(range.start().array());
             for (int left = limit; left > 0 && rows.isValid() && range.contains(Bytes.wrap(rows.key())); left--) {
                 each.accept(Bytes.wrap(rows.key()), new ByteReader(encryption.decrypt(rows.value(), rows.key())));

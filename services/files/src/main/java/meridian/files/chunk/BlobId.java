@@ -17,4 +17,13 @@ public record BlobId(Uid body, int part, long epoch, long attempt) {
     public static BlobId read(ByteReader in) {
         return new BlobId(Uid.read(in), (int) in.u64(), in.u64(), in.u64());
     }
+
+    /** Returns an id that stands for all blobs of a body. The numbers of real parts begin at 1. */
+    public static BlobId allOf(Uid body) {
+        return new BlobId(body, 0, 0, 0);
+    }
+
+    public boolean isAll() {
+        return part == 0;
+    }
 }

@@ -18,17 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
-import meridian.base.SplitMix;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Rpc;
-import meridian.cluster.Site;
 import meridian.net.Service;
 import meridian.net.Transport;
 
@@ -59,6 +56,7 @@ public final class Blobs {
 
     private final Set<NodeId> lagging = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> stalled = ConcurrentHashMap.newKeySet();
+    private volatile Map<NodeId, Long> free = Map.of();
 
     public Blobs(Volumes local, Transport links, Supplier<List<ClusterMember>> members) {
         this.local = local;
@@ -72,21 +70,15 @@ public final class Blobs {
     }
 
     public ChunkPlacement placement(String home) {
-        return placement(members.get(), home, 1);
+        return planner().placement(home, 1);
     }
 
-    /**
-     * Returns a function for the nodes that a blob of a home region would be written to now. It finds none while a
-     * member is down, so that nothing moves.
-     */
-    public BiFunction<BlobId, String, List<NodeId>> targets() {
-        List<ClusterMember> all = members.get();
-        boolean stable = all.stream().allMatch(member -> member.isAlive() || member.draining());
-        return (id, home) -> stable
-                ? placement(all, home, id.attempt() | 1).fill(List.of()).stream()
-                        .map(Site::node)
-                        .toList()
-                : List.of();
+    public ReplicaPlanner planner() {
+        return new ReplicaPlanner(members.get(), free);
+    }
+
+    public void setFreeBytes(Map<NodeId, Long> byNode) {
+        free = Map.copyOf(byNode);
     }
 
     /** Returns whether the node confirms that it has every chunk. */
@@ -99,28 +91,6 @@ public final class Blobs {
         } catch (UncheckedIOException _) {
             return false;
         }
-    }
-
-    /** @param seed orders the live nodes identically on every node */
-    private static ChunkPlacement placement(List<ClusterMember> members, String home, long seed) {
-        return new ChunkPlacement(
-                members.stream()
-                        .filter(member -> !member.draining())
-                        .sorted(Comparator.comparing((ClusterMember member) -> !member.isAlive())
-                                .thenComparingLong(member -> SplitMix.rank(seed, member.node())))
-                        .map(ClusterMember::site)
-                        .toList(),
-                home);
-    }
-
-    /** Replaces nodes that are missing, are draining or have left. */
-    public Blob place(Blob blob, String home) {
-        return new Blob(
-                blob.id(),
-                blob.size(),
-                placement(members.get(), home, blob.id().attempt() | 1).fill(blob.nodes()).stream()
-                        .map(Site::node)
-                        .toList());
     }
 
     private Map<NodeId, Duration> distances() {
@@ -136,7 +106,7 @@ public final class Blobs {
      * @param sizeMax reading stops at this size or at the end of the stream
      */
     public Blob write(BlobId id, String home, InputStream bytes, long sizeMax) throws IOException {
-        List<NodeId> nodes = place(new Blob(id, 0, List.of()), home).nodes();
+        List<NodeId> nodes = planner().targets(id, home);
         Deque<CompletableFuture<?>> window = new ArrayDeque<>();
         long size = 0;
         for (int index = 0; size < sizeMax && size == (long) index * ChunkId.CHUNK_BYTES; index++) {
@@ -210,8 +180,11 @@ public final class Blobs {
 
     /** Fetches a replica for this node. Returns false if no node provides one. */
     public boolean restore(Blob blob, ChunkId chunk) {
+        List<NodeId> nodes = nearestFirst(blob);
+        // A failed folder may still be readable, and have the last replica.
+        nodes.sort(Comparator.comparing(links.self()::equals));
         try {
-            return await(local.append(ChunkRecord.of(chunk, read(nearestFirst(blob), chunk, 0, blob.length(chunk)))));
+            return await(local.append(ChunkRecord.of(chunk, read(nodes, chunk, 0, blob.length(chunk)))));
         } catch (UncheckedIOException _) {
             return false;
         }

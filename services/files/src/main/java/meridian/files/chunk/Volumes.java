@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,12 +19,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
-import meridian.base.DiskReserve;
 import meridian.base.SerialTask;
 import meridian.files.chunk.ChunkIndex.Location;
 import meridian.server.Tasks;
@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Volumes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Volumes.class);
-    private static final String SUFFIX = ".volume";
+    private static final int CHUNKS_PER_MOVE = 32;
+    private static final int CHUNKS_PER_REMOVAL = 1000;
     private static final long VOLUME_BYTES = 256L << 20;
     private static final int QUEUED_BYTES_MAX = 64 << 20;
     private static final int DAMAGED_MAX = 100_000;
@@ -48,15 +49,17 @@ public final class Volumes implements AutoCloseable {
     /** How long deleted data stays in a mostly live volume. */
     private static final Duration DEAD_MAX = Duration.ofDays(7);
 
-    private final Path folder;
+    private final VolumeFolders folders;
     private final Disk disk;
-    private final DiskReserve reserve;
+    private final LongSupplier unixMillis;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(Tasks.threads("files-write"));
     private final ExecutorService readers = Executors.newFixedThreadPool(READERS, Tasks.threads("files-read-"));
     private final SerialTask commits = SerialTask.of(this::commit, writer);
     private final BlockingQueue<Append> queue = new LinkedBlockingQueue<>();
     private final Semaphore capacity = new Semaphore(QUEUED_BYTES_MAX);
     private final Set<ChunkId> damaged = ConcurrentHashMap.newKeySet();
+    private final Set<Long> lost = new HashSet<>();
+    private final AtomicLong faults = new AtomicLong();
     private @Nullable ChunkIndex index;
 
     // Used only by the writer thread.
@@ -66,10 +69,10 @@ public final class Volumes implements AutoCloseable {
 
     private record Append(Bytes record, CompletableFuture<Boolean> synced) {}
 
-    public Volumes(Path folder, Disk disk, DiskReserve reserve) {
-        this.folder = folder;
+    public Volumes(VolumeFolders folders, Disk disk, LongSupplier unixMillis) {
+        this.folders = folders;
         this.disk = disk;
-        this.reserve = reserve;
+        this.unixMillis = unixMillis;
     }
 
     public void watch(Watchdog watchdog) {
@@ -77,26 +80,37 @@ public final class Volumes implements AutoCloseable {
         watchdog.watch("files", "files-read", readers);
     }
 
-    private synchronized ChunkIndex index() {
+    public synchronized ChunkIndex index() {
         if (index == null) {
-            disk.createPrivateFolder(folder);
-            index = new ChunkIndex(
-                    folder.resolve("index"), disk, numbers().stream().map(this::records));
+            disk.createPrivateFolder(folders.first());
+            ChunkIndex opened = new ChunkIndex(folders.first().resolve("index"), disk);
+            index = opened;
+            discover(opened);
         }
         return index;
     }
 
-    private Path file(long number) {
-        return folder.resolve(number + SUFFIX);
+    /** Indexes the volumes that the index does not know, because it is new or their folder was absent. */
+    private void discover(ChunkIndex into) {
+        Set<Long> known = into.liveBytes().keySet();
+        for (long number : folders.probe()) {
+            try {
+                if (!known.contains(number)) {
+                    into.add(number, records(number));
+                }
+            } catch (UncheckedIOException e) {
+                fail(number, e);
+            }
+        }
     }
 
-    private List<Long> numbers() {
-        return disk.list(folder).stream()
-                .map(file -> file.getFileName().toString())
-                .filter(name -> name.matches("\\d{1,18}\\" + SUFFIX))
-                .map(name -> Long.parseLong(name.replace(SUFFIX, "")))
-                .sorted()
-                .toList();
+    private void fail(long number, UncheckedIOException error) {
+        folders.fail(folders.folder(number), error);
+        faults.incrementAndGet();
+    }
+
+    private Path file(long number) {
+        return folders.file(number);
     }
 
     private List<Location> records(long number) {
@@ -134,7 +148,7 @@ public final class Volumes implements AutoCloseable {
             return;
         }
         try {
-            write(batch.stream().map(each -> each.record.array()).toList(), reserve);
+            write(batch.stream().map(each -> each.record.array()).toList(), false);
             batch.forEach(each -> each.synced.complete(true));
         } catch (RuntimeException e) {
             batch.forEach(each -> each.synced.completeExceptionally(e));
@@ -143,15 +157,38 @@ public final class Volumes implements AutoCloseable {
         }
     }
 
-    /** @param kept the space that must stay free */
-    private void write(List<byte[]> records, DiskReserve kept) {
+    /** Writes to the open volume, or else to a new one in the first folder that works. */
+    private void write(List<byte[]> records, boolean compacting) {
         ChunkIndex known = index();
-        if (kept.available() < records.stream().mapToLong(each -> each.length).sum()) {
-            throw failure("the disk is full, except for node.disk-reserve");
+        long bytes = records.stream().mapToLong(each -> each.length).sum();
+        if (offset >= VOLUME_BYTES
+                || !folders.isUsable(volume)
+                || folders.available(folders.folder(volume), compacting) < bytes) {
+            seal();
         }
+        if (open != null && tryWrite(records)) {
+            return;
+        }
+        for (Path folder : folders.withRoom(bytes, compacting)) {
+            // The time keeps a new index from reusing the number of a volume whose folder is absent.
+            volume =
+                    known.liveBytes().keySet().stream().reduce(Math.max(volume, unixMillis.getAsLong()), Math::max) + 1;
+            offset = 0;
+            folders.assign(volume, folder);
+            if (tryWrite(records)) {
+                return;
+            }
+        }
+        throw failure(
+                folders.failures().isEmpty()
+                        ? "the disk is full, except for node.disk-reserve"
+                        : "no folder can be written: " + folders.failures());
+    }
+
+    private boolean tryWrite(List<byte[]> records) {
         List<Location> locations = new ArrayList<>();
         try {
-            Disk.Appender file = open == null || offset >= VOLUME_BYTES ? begin() : open;
+            Disk.Appender file = open == null ? begin() : open;
             for (byte[] record : records) {
                 file.write(record);
                 locations.add(Location.of(volume, offset, record));
@@ -160,20 +197,21 @@ public final class Volumes implements AutoCloseable {
             file.force();
         } catch (UncheckedIOException e) {
             // A second fsync could succeed without having written anything.
+            fail(volume, e);
             seal();
-            throw e;
+            return false;
         }
-        known.add(locations);
+        index().add(volume, locations);
         locations.forEach(each -> damaged.remove(each.id()));
+        return true;
     }
 
+    /** The index knows the volume before it exists, so that records without an fsync are never discovered. */
     private Disk.Appender begin() {
-        seal();
-        volume = index().nextVolume(numbers().stream().reduce(volume, Math::max));
-        offset = 0;
+        index().add(volume, List.of());
         Disk.Appender file = disk.create(file(volume));
         open = file;
-        disk.forceFolder(folder);
+        disk.forceFolder(folders.folder(volume));
         return file;
     }
 
@@ -197,6 +235,7 @@ public final class Volumes implements AutoCloseable {
     private Optional<byte[]> readOrReport(Location at, int from, int to) {
         Optional<byte[]> bytes = read(at, from, to);
         if (bytes.isEmpty() && damaged.size() < DAMAGED_MAX && damaged.add(at.id())) {
+            faults.incrementAndGet();
             LOG.warn("{} is damaged at {}; repair gets the chunk from another node", file(at.volume()), at.offset());
         }
         return bytes;
@@ -222,11 +261,22 @@ public final class Volumes implements AutoCloseable {
         return new UncheckedIOException(reason, new IOException(reason));
     }
 
+    /** Returns a number that grows whenever a chunk is found damaged or a write fails. */
+    public long faults() {
+        return faults.get();
+    }
+
+    /** Returns the free bytes of the usable folders, beyond their reserves. */
+    public long available() {
+        index();
+        return folders.available();
+    }
+
     // The methods below are for the maintenance thread only.
 
     public boolean has(ChunkId id) {
         return !damaged.contains(id)
-                && index().find(id).filter(at -> disk.exists(file(at.volume()))).isPresent();
+                && index().find(id).filter(at -> folders.isUsable(at.volume())).isPresent();
     }
 
     public int damaged() {
@@ -238,51 +288,66 @@ public final class Volumes implements AutoCloseable {
         index().find(id).ifPresent(at -> readOrReport(at, 0, at.length()));
     }
 
-    public Stream<List<ChunkId>> pages() {
-        return index().pages().map(page -> page.stream().map(Location::id).toList());
+    /** Probes the folders, and marks the blobs as unchecked that have a damaged chunk, or one in a lost volume or a failed folder. */
+    public void findLosses() {
+        onWriter(() -> discover(index()));
+        index().markUnchecked(damaged.stream().map(ChunkId::blob));
+        lost.removeIf(folders::isUsable);
+        for (long number : index().liveBytes().keySet()) {
+            if (!folders.isUsable(number) && !lost.contains(number)) {
+                index().markUnchecked(index().inVolume(number).map(at -> at.id().blob()));
+                lost.add(number);
+            }
+        }
     }
 
-    public void forget(List<ChunkId> ids) {
-        if (!ids.isEmpty()) {
-            index().remove(ids);
-            ids.forEach(damaged::remove);
-        }
+    /** Removes the chunks of these blobs from the index, and returns their number. */
+    public long forget(Stream<BlobId> blobs) {
+        return blobs.flatMap(index()::chunks)
+                .gather(Gatherers.windowFixed(CHUNKS_PER_REMOVAL))
+                .mapToLong(ids -> {
+                    index().remove(ids);
+                    ids.forEach(damaged::remove);
+                    return ids.size();
+                })
+                .sum();
     }
 
     /** Moves live chunks out of half-dead volumes, and deletes those. Returns the live bytes. */
     public long compact(Instant now) {
-        Map<Long, Disk.Found> sparse = new TreeMap<>();
-        onWriter(() ->
-                numbers().forEach(number -> disk.find(file(number)).ifPresent(found -> sparse.put(number, found))));
-        Map<Long, Long> live = liveBytes();
-        sparse.entrySet()
-                .removeIf(each -> live.getOrDefault(each.getKey(), -1L)
-                                * (each.getValue().modified().plus(DEAD_MAX).isBefore(now) ? 1 : 2)
-                        >= each.getValue().size());
-        if (!sparse.isEmpty()) {
+        List<Long> sparse = new ArrayList<>();
+        onWriter(() -> {
+            index().liveBytes().entrySet().stream()
+                    // Empty volumes come first, since moving chunks needs space.
+                    .sorted(Map.Entry.comparingByValue())
+                    .filter(each -> isSparse(each.getKey(), each.getValue(), now))
+                    .forEach(each -> sparse.add(each.getKey()));
             // Sealed volumes get no more appends, so the index lists all their contents.
-            onWriter(this::seal);
-            deleteEmpty(sparse.keySet());
-            index().pages()
-                    .flatMap(List::stream)
-                    .filter(at -> sparse.containsKey(at.volume()))
-                    .gather(Gatherers.windowFixed(16))
+            if (sparse.contains(volume)) {
+                seal();
+            }
+        });
+        for (long number : sparse) {
+            index().inVolume(number)
+                    .gather(Gatherers.windowFixed(CHUNKS_PER_MOVE))
                     .forEach(this::move);
-            deleteEmpty(sparse.keySet());
+            if (index().inVolume(number).findAny().isEmpty()) {
+                disk.delete(file(number));
+                index().removeVolume(number);
+            }
         }
-        return live.values().stream().mapToLong(Long::longValue).sum();
+        return index().liveBytes().values().stream().mapToLong(Long::longValue).sum();
     }
 
-    private Map<Long, Long> liveBytes() {
-        return index().pages()
-                .flatMap(List::stream)
-                .collect(Collectors.groupingBy(
-                        Location::volume, Collectors.summingLong(at -> ChunkRecord.HEAD_BYTES + at.length())));
-    }
-
-    private void deleteEmpty(Set<Long> sealed) {
-        Map<Long, Long> live = liveBytes();
-        sealed.stream().filter(number -> !live.containsKey(number)).forEach(number -> disk.delete(file(number)));
+    /** A volume in a failed folder stays known, so that it is deleted when the folder works again. */
+    private boolean isSparse(long number, long live, Instant now) {
+        if (!folders.isUsable(number)) {
+            return live == 0 && folders.failures().isEmpty();
+        }
+        return live == 0
+                || disk.find(file(number))
+                        .filter(found -> live * (found.modified().plus(DEAD_MAX).isBefore(now) ? 1 : 2) < found.size())
+                        .isPresent();
     }
 
     private void move(List<Location> some) {
@@ -292,7 +357,7 @@ public final class Volumes implements AutoCloseable {
         List<byte[]> records = some.stream()
                 .flatMap(at -> readOrReport(at, 0, at.length()).map(bytes -> ChunkRecord.of(at.id(), bytes)).stream())
                 .toList();
-        onWriter(() -> write(records, reserve.half()));
+        onWriter(() -> write(records, true));
     }
 
     private void onWriter(Runnable task) {

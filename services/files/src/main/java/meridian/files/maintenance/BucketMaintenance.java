@@ -1,20 +1,23 @@
 package meridian.files.maintenance;
 
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.files.meta.Bucket;
+import meridian.files.meta.ExpiryIndex;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectEvent;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
+import meridian.files.meta.Queues;
 import meridian.files.meta.Tables;
-import meridian.files.meta.Upload;
-import meridian.files.meta.Uploads;
 import meridian.files.s3.LifecycleRule;
 import meridian.files.s3.NotificationRule;
 import meridian.s3.ObjectName;
@@ -31,53 +34,71 @@ public record BucketMaintenance(ObjectStore objects) {
 
     public void expireAndCount(Instant now) {
         objects.meta().catchUp();
+        new Queues(objects.meta()).applyUsage();
+        ExpiryIndex.all(objects.meta())
+                .forEach(index -> index.visit(now, bucket -> {
+                    List<LifecycleRule> rules = rules(bucket);
+                    return key -> objects.find(new ObjectName(bucket.name(), key), "")
+                            .flatMap(newest -> visit(bucket, key, newest, rules, now));
+                }));
         for (Bucket bucket : objects.buckets().all()) {
-            List<LifecycleRule> rules =
-                    bucket.setting("lifecycle").map(LifecycleRule::parse).orElse(List.of());
-            Listings.Query all = Listings.Query.all(bucket.name());
-            Bucket.Usage usage = Stream.concat(
-                            objects.listings()
-                                    .newest(all, _ -> true)
-                                    .map(item -> visit(
-                                            bucket, item.key(), item.value().orElseThrow(), rules, now)),
-                            objects.listings()
-                                    .uploads(all, "")
-                                    .map(item -> visit(item.value().orElseThrow(), rules, now)))
-                    .reduce(Bucket.Usage.NONE, Bucket.Usage::plus);
-            if (!usage.equals(bucket.usage())) {
-                unlessOvertaken(() -> objects.buckets().change(bucket.name(), current -> current.with(usage)));
+            List<LifecycleRule> rules = rules(bucket);
+            if (rules.stream().anyMatch(LifecycleRule::abortsUploads)) {
+                objects.listings()
+                        .uploads(Listings.Query.all(bucket.name()), "")
+                        .map(item -> item.value().orElseThrow())
+                        .filter(upload -> rules.stream().anyMatch(rule -> rule.aborts(upload, now)))
+                        .forEach(upload ->
+                                unlessOvertaken(() -> objects.uploads().abort(upload)));
             }
         }
     }
 
-    private Bucket.Usage visit(
+    private static List<LifecycleRule> rules(Bucket bucket) {
+        return bucket.setting(Bucket.LIFECYCLE).map(LifecycleRule::parse).orElse(List.of());
+    }
+
+    /** Expires the versions that are due, and returns when the next one is. */
+    private Optional<Instant> visit(
             Bucket bucket, String key, ObjectVersion newest, List<LifecycleRule> rules, Instant now) {
         ObjectName name = new ObjectName(bucket.name(), key);
         Stream<ObjectVersion> older = bucket.setting(Bucket.VERSIONING).isPresent()
                 ? objects.listings().older(name, newest.time())
                 : Stream.empty();
-        LongSummaryStatistics old = new LongSummaryStatistics();
-        Stream.concat(Stream.of(newest), older)
+        AtomicLong count = new AtomicLong();
+        Optional<Instant> ofOlder = Stream.concat(Stream.of(newest), older)
                 .gather(Gatherers.windowSliding(2))
                 .filter(pair -> pair.size() == 2)
-                .forEach(pair -> {
+                .flatMap(pair -> {
                     ObjectVersion version = pair.getLast();
-                    if (rules.stream()
-                            .anyMatch(rule -> rule.expires(
-                                    key,
-                                    version,
-                                    old.getCount(),
-                                    pair.getFirst().modified(),
-                                    now))) {
-                        expire(bucket, name, version.id(), version, newest);
-                    }
-                    old.accept(version.size());
-                });
-        if ((!newest.isMarker() || old.getCount() == 0)
-                && rules.stream().anyMatch(rule -> rule.expires(key, newest, now))) {
-            expire(bucket, name, newest.isMarker() ? newest.id() : "", newest, newest);
+                    long newer = count.getAndIncrement();
+                    return whenDue(
+                            rules.stream()
+                                    .map(rule -> rule.due(
+                                            key, version, newer, pair.getFirst().modified())),
+                            now,
+                            () -> expire(bucket, name, version.id(), version, newest))
+                            .stream();
+                })
+                .min(Comparator.naturalOrder());
+        if (newest.isMarker() && count.get() > 0) {
+            return ofOlder;
         }
-        return new Bucket.Usage(newest.isMarker() ? 0 : 1, newest.size() + old.getSum());
+        Optional<Instant> ofNewest = whenDue(
+                rules.stream().map(rule -> rule.due(key, newest)),
+                now,
+                () -> expire(bucket, name, newest.isMarker() ? newest.id() : "", newest, newest));
+        return Stream.concat(ofOlder.stream(), ofNewest.stream()).min(Comparator.naturalOrder());
+    }
+
+    /** A version that is due but stays, as a locked one does, is due again at the next midnight. */
+    private static Optional<Instant> whenDue(Stream<Optional<Instant>> times, Instant now, Runnable expire) {
+        Optional<Instant> first = times.flatMap(Optional::stream).min(Comparator.naturalOrder());
+        if (first.filter(now::isAfter).isEmpty()) {
+            return first;
+        }
+        expire.run();
+        return Optional.of(now.truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(1)));
     }
 
     /** Only if neither the rules nor the key have changed since they were read. */
@@ -93,17 +114,6 @@ public record BucketMaintenance(ObjectStore objects) {
                                         .settings()
                                         .equals(bucket.settings()),
                         "It has changed.")));
-    }
-
-    private Bucket.Usage visit(Upload upload, List<LifecycleRule> rules, Instant now) {
-        if (rules.stream().anyMatch(rule -> rule.aborts(upload, now))) {
-            unlessOvertaken(() -> objects.uploads().abort(upload));
-        }
-        return new Bucket.Usage(
-                0,
-                objects.uploads().parts(upload.id(), 0, Uploads.PARTS_MAX).stream()
-                        .mapToLong(part -> part.size())
-                        .sum());
     }
 
     private static void unlessOvertaken(Runnable change) {
@@ -145,7 +155,8 @@ public record BucketMaintenance(ObjectStore objects) {
                 .map(topic -> Operation.Put.of(
                         Outbox.key(
                                 topic,
-                                "files-" + row.modRevision(),
+                                "files-" + row.modRevision()
+                                        + row.key().toUtf8().replace('/', '-'),
                                 Optional.of(Bytes.utf8(event.name().toString()))),
                         Bytes.utf8(NotificationRule.message(event, row.modRevision()))));
     }

@@ -1,47 +1,44 @@
 package meridian.files.maintenance;
 
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
-import meridian.base.Ticker;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
 import meridian.files.chunk.ChunkId;
+import meridian.files.chunk.ChunkIndex;
 import meridian.files.chunk.ChunkPlacement;
+import meridian.files.chunk.ReplicaPlanner;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.BodyPart;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
+import meridian.files.meta.Queues;
 import meridian.files.meta.Tables;
 import meridian.store.KeyValue;
 
 /**
- * Reconciles this node's chunks with the metadata: restores missing ones, takes and gives up its share, and eventually collects garbage. Not
- * thread-safe.
+ * Reconciles this node's chunks with the metadata: restores missing ones, takes and gives up its share, and eventually collects garbage.
+ * A pass looks only at the blobs that are unchecked in the local index: those that are new, damaged, scrubbed, or announced in the node's
+ * queue. Not thread-safe.
  */
 public final class ChunkRepair {
-    private static final Duration SCRUB_PERIOD = Duration.ofDays(30);
-    private static final int SUSPECTS_MAX = 100_000;
-    private static final long COLLECTED = Long.MIN_VALUE;
-    private static final int RESTORES_AT_ONCE = 8;
+    private static final int RESTORES_AT_ONCE = 32;
 
     private final ObjectStore objects;
     private final MetaStore meta;
     private final Volumes volumes;
     private final NodeId self;
     private final Duration grace;
-    private final Map<BlobId, Long> deadSince = new HashMap<>();
 
     /**
      * Result of a pass, in chunks.
@@ -61,126 +58,162 @@ public final class ChunkRepair {
         this.grace = grace;
     }
 
-    /**
-     * @param scrubbedMillis the start of the last pass; 0 to scrub all chunks. Each chunk is due at one time of the month
-     * @param diskFull while it is, this node takes only blobs that lack a replica
-     */
-    public Report run(long scrubbedMillis, BooleanSupplier diskFull) {
+    /** @param scrubbedMillis the start of the last pass; 0 to check all chunks and rows */
+    public Report run(long scrubbedMillis) {
         meta.catchUp();
         objects.epochs().rotate();
-        long now = objects.ports().clock().unixMillis();
-        long collected = volumes.pages()
-                .mapToLong(page -> {
-                    page.stream()
-                            .filter(chunk -> scrubbedMillis == 0
-                                    || Math.floorMod(chunk.blob().attempt() - scrubbedMillis, SCRUB_PERIOD.toMillis())
-                                            < now - scrubbedMillis)
-                            .forEach(volumes::scrub);
-                    return collect(page);
-                })
-                .sum();
+        ChunkIndex index = volumes.index();
+        index.markUnchecked(ScrubPosition.due(scrubbedMillis, now()).stream()
+                .flatMap(slice -> index.chunks(slice.first(), slice.last()))
+                .map(chunk -> {
+                    volumes.scrub(chunk);
+                    return chunk.blob();
+                }));
+        volumes.findLosses();
+        survey(scrubbedMillis == 0);
+        meta.catchUp();
+        new Queues(meta)
+                .drain(
+                        self,
+                        blobs -> index.markUnchecked(blobs.stream()
+                                .flatMap(blob ->
+                                        blob.isAll() ? index.chunks(blob).map(ChunkId::blob) : Stream.of(blob))));
+        LongAdder restored = new LongAdder();
+        LongAdder missing = new LongAdder();
+        LongAdder collected = new LongAdder();
+        index.unchecked().forEach(page -> check(page, restored, missing));
+        index.drainGarbage(now() - grace.toMillis(), page -> collected.add(collect(page)));
+        return new Report(restored.sum(), missing.sum(), collected.sum(), volumes.compact(objects.instant()));
+    }
 
-        deadSince.values().removeIf(since -> since == COLLECTED);
-        BiFunction<BlobId, String, List<NodeId>> targets = objects.blobs().targets();
-        Map<Boolean, Long> restored = meta.all(Tables.PARTS)
-                .map(row -> {
-                    BodyPart part = BodyPart.of(row);
-                    List<NodeId> wanted = targets.apply(part.blob().id(), part.home());
-                    return replace(
-                            row,
-                            listed -> listed.blob().nodes().contains(self)
-                                    ? released(listed.blob(), wanted)
-                                    : adopted(listed, diskFull.getAsBoolean() ? List.of() : wanted));
-                })
+    private long now() {
+        return objects.ports().clock().unixMillis();
+    }
+
+    /** Reads all part rows once after the members have changed or the index was lost, and again if a member was down then. */
+    private void survey(boolean forced) {
+        ReplicaPlanner planner = objects.blobs().planner();
+        String members = planner.membership() + (planner.isStable() ? " stable" : "");
+        boolean changed = !volumes.index().surveyed().startsWith(members);
+        if (!changed && !forced) {
+            return;
+        }
+        boolean takesShare = planner.isStable() && volumes.available() > 0;
+        volumes.index()
+                .markUnchecked(meta.map(meta.all(Tables.PARTS), row -> place(row, planner, takesShare))
+                        .flatMap(Optional::stream)
+                        .filter(blob -> blob.nodes().contains(self))
+                        .map(Blob::id));
+        volumes.index().setSurveyed(members);
+    }
+
+    /** The order matters: the blobs, then a read barrier, then the epochs, then the rows, which {@link MetaStore} reads no older. */
+    private void check(List<BlobId> page, LongAdder restored, LongAdder missing) {
+        meta.catchUp();
+        Set<Long> ended = page.stream()
+                .map(BlobId::epoch)
+                .distinct()
+                .filter(epoch -> !objects.epochs().isLive(epoch))
+                .collect(Collectors.toSet());
+        ReplicaPlanner planner = objects.blobs().planner();
+        Map<BlobId, Blob> own = meta.map(page.stream(), id -> row(id).flatMap(row -> place(row, planner, false)))
+                .flatMap(Optional::stream)
                 .filter(blob -> blob.nodes().contains(self))
+                .collect(Collectors.toMap(Blob::id, blob -> blob));
+        Set<BlobId> incomplete = ConcurrentHashMap.newKeySet();
+        own.values().stream()
                 .flatMap(blob -> blob.chunks().stream()
                         .filter(chunk -> !volumes.has(chunk))
                         .map(chunk -> Map.entry(blob, chunk)))
-                .gather(Gatherers.mapConcurrent(
-                        RESTORES_AT_ONCE, lack -> objects.blobs().restore(lack.getKey(), lack.getValue())))
-                .collect(Collectors.partitioningBy(done -> done, Collectors.counting()));
-        return new Report(
-                restored.getOrDefault(true, 0L),
-                restored.getOrDefault(false, 0L),
-                collected,
-                volumes.compact(Instant.ofEpochMilli(now)));
+                .gather(Gatherers.mapConcurrent(RESTORES_AT_ONCE, lack -> {
+                    if (objects.blobs().restore(lack.getKey(), lack.getValue())) {
+                        return restored;
+                    }
+                    incomplete.add(lack.getKey().id());
+                    return missing;
+                }))
+                .forEach(LongAdder::increment);
+        volumes.index()
+                .markChecked(
+                        own.values().stream()
+                                .filter(blob -> !incomplete.contains(blob.id()) && planner.isSettled(blob))
+                                .map(Blob::id)
+                                .toList(),
+                        page.stream()
+                                .filter(id -> !own.containsKey(id) && ended.contains(id.epoch()))
+                                .toList(),
+                        now());
     }
 
-    /** The order matters: the chunks, then a read barrier, then the epoch, then the row, which {@link MetaStore} reads no older. */
-    private int collect(List<ChunkId> page) {
+    /** The epochs of these blobs have ended, but this node may have taken one of them again since. */
+    private long collect(List<BlobId> page) {
         meta.catchUp();
-        Set<BlobId> dead = page.stream()
-                .map(ChunkId::blob)
-                .distinct()
-                .filter(blob -> !objects.epochs().isLive(blob.epoch()) && !isReferenced(blob) && hasWaited(blob))
-                .collect(Collectors.toSet());
-        List<ChunkId> garbage =
-                page.stream().filter(chunk -> dead.contains(chunk.blob())).toList();
-        volumes.forget(garbage);
-        return garbage.size();
+        return volumes.forget(meta.map(
+                        page.stream(),
+                        id -> Optional.of(id)
+                                .filter(_ -> row(id).filter(row ->
+                                                BodyPart.of(row).blob().nodes().contains(self))
+                                        .isEmpty()))
+                .flatMap(Optional::stream));
     }
 
-    private boolean isReferenced(BlobId blob) {
-        return meta.get(Tables.part(blob.body(), blob.part()))
-                .map(row -> BodyPart.of(row).blob())
-                .filter(listed -> listed.id().equals(blob) && listed.nodes().contains(self))
-                .isPresent();
-    }
-
-    private boolean hasWaited(BlobId blob) {
-        if (deadSince.size() >= SUSPECTS_MAX && !deadSince.containsKey(blob)) {
-            return true;
-        }
-        Ticker ticker = objects.ports().ticker();
-        long since = deadSince.computeIfAbsent(blob, _ -> ticker.nanos());
-        if (since != COLLECTED && ticker.since(since).compareTo(grace) < 0) {
-            return false;
-        }
-        deadSince.put(blob, COLLECTED);
-        return true;
+    private Optional<KeyValue> row(BlobId id) {
+        return meta.get(Tables.part(id.body(), id.part()))
+                .filter(row -> BodyPart.of(row).blob().id().equals(id));
     }
 
     /**
-     * A node adds itself where a replica is missing or its share is: first the row, then the data. It removes no other node: one that
-     * seems to have left may only have joined recently.
+     * Adds this node to the row or removes it, and returns the blob as it is listed then. It decides again if the row changes, so that two
+     * nodes cannot each rely on the other.
      */
-    private List<NodeId> adopted(BodyPart part, List<NodeId> targets) {
-        List<NodeId> wanted = targets.contains(self)
-                ? List.of(self)
-                : objects.blobs().place(part.blob(), part.home()).nodes();
-        return Stream.concat(part.blob().nodes().stream(), wanted.stream().filter(_ -> wanted.contains(self)))
-                .distinct()
-                .toList();
-    }
-
-    /** A node removes itself once three others are listed and have the data. Its chunks are then garbage. */
-    private List<NodeId> released(Blob blob, List<NodeId> targets) {
-        boolean surplus = targets.size() == ChunkPlacement.REPLICAS
-                && !targets.contains(self)
-                && blob.nodes().containsAll(targets)
-                && targets.stream().allMatch(node -> objects.blobs().isOn(node, blob));
-        return blob.nodes().stream()
-                .filter(node -> !(surplus && node.equals(self)))
-                .toList();
-    }
-
-    /** Decides again if the row changes, so that two nodes cannot each rely on the other. Returns the blob as it is listed then. */
-    private Blob replace(KeyValue row, Function<BodyPart, List<NodeId>> decide) {
-        Blob scanned = BodyPart.of(row).blob();
-        List<NodeId> nodes = decide.apply(BodyPart.of(row));
-        if (nodes.equals(scanned.nodes())) {
-            return scanned;
-        }
-        return meta.transact(txn -> {
-            Optional<KeyValue> now = txn.get(row.key())
-                    .filter(found -> BodyPart.of(found).blob().id().equals(scanned.id()));
-            if (now.isEmpty()) {
-                return new Blob(scanned.id(), scanned.size(), List.of());
+    private Optional<Blob> place(KeyValue row, ReplicaPlanner planner, boolean takesShare) {
+        BodyPart scanned = BodyPart.of(row);
+        BlobId id = scanned.blob().id();
+        List<NodeId> nodes = decide(scanned, planner, takesShare);
+        if (nodes.equals(scanned.blob().nodes())) {
+            if (nodes.contains(self) && planner.lacksReplicas(scanned.blob())) {
+                // The row may have been committed after the survey of those nodes.
+                meta.update(txn -> Queues.announce(txn, id, planner.replacements(scanned.blob(), scanned.home())));
             }
-            BodyPart part = BodyPart.of(now.get());
-            Blob wanted = new Blob(scanned.id(), scanned.size(), now.get().equals(row) ? nodes : decide.apply(part));
-            txn.put(row.key(), part.with(wanted).encode());
-            return wanted;
-        });
+            return Optional.of(scanned.blob());
+        }
+        return meta.transact(txn -> txn.get(row.key())
+                .filter(found -> BodyPart.of(found).blob().id().equals(id))
+                .map(found -> {
+                    BodyPart part = BodyPart.of(found);
+                    Blob wanted = new Blob(
+                            id, part.blob().size(), found.equals(row) ? nodes : decide(part, planner, takesShare));
+                    txn.put(row.key(), part.with(wanted).encode());
+                    Queues.announce(
+                            txn,
+                            id,
+                            Stream.concat(wanted.nodes().stream(), Stream.of(self))
+                                    .distinct()
+                                    .toList());
+                    return wanted;
+                }));
+    }
+
+    /**
+     * A node adds itself where a replica is missing or its share is: first the row, then the data. It removes itself once three others are
+     * listed and have the data. It removes no other node: one that seems to have left may only have joined recently.
+     */
+    private List<NodeId> decide(BodyPart part, ReplicaPlanner planner, boolean takesShare) {
+        Blob blob = part.blob();
+        List<NodeId> nodes = new ArrayList<>(blob.nodes());
+        if (!nodes.contains(self)) {
+            if (planner.replacements(blob, part.home()).contains(self)
+                    || (takesShare && planner.targets(blob.id(), part.home()).contains(self))) {
+                nodes.add(self);
+            }
+        } else if (nodes.size() > ChunkPlacement.REPLICAS && planner.isStable()) {
+            List<NodeId> keepers = planner.keepers(blob, part.home());
+            if (keepers.size() == ChunkPlacement.REPLICAS
+                    && !keepers.contains(self)
+                    && keepers.stream().allMatch(node -> objects.blobs().isOn(node, blob))) {
+                nodes.remove(self);
+            }
+        }
+        return nodes;
     }
 }

@@ -1,7 +1,6 @@
 package meridian.files.maintenance;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -21,8 +20,10 @@ import meridian.cluster.Job;
 import meridian.cluster.Rpc;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
+import meridian.files.chunk.ChunkPlacement;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.ObjectStore;
+import meridian.files.meta.Queues;
 import meridian.raft.Replicator;
 import meridian.spaces.Spaces;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +33,11 @@ public final class Maintenance {
     private static final Rpc.Spec<Boolean, ChunkRepair.Report> REPAIR =
             Rpc.Spec.of("files-repair", Boolean.class, ChunkRepair.Report.class);
     private static final Rpc.Spec<Boolean, Long> MISSED = Rpc.Spec.of("files-missed-chunk", Boolean.class, Long.class);
+    private static final Rpc.Spec<Boolean, Long> FREE = Rpc.Spec.of("files-free-bytes", Boolean.class, Long.class);
     private static final Duration REPAIR_TIMEOUT = Duration.ofHours(12);
     private static final Duration RETRY = Duration.ofSeconds(5);
 
-    /** Minimum pause after a pass, as a multiple of its duration. */
+    /** The pause before a pass is repeated early, as a multiple of its duration. */
     private static final int REST = 9;
 
     private final ObjectStore objects;
@@ -47,11 +49,13 @@ public final class Maintenance {
     private final BucketMaintenance buckets;
     private final Rpc<Boolean, ChunkRepair.Report> repair;
     private final Rpc<Boolean, Long> missed;
+    private final Rpc<Boolean, Long> free;
+    private final Volumes volumes;
     private final Queue<CompletableFuture<ChunkRepair.Report>> scrubs = new ConcurrentLinkedQueue<>();
     private final AtomicLong gaps = new AtomicLong();
 
     private volatile @Nullable Job repairJob;
-    private volatile @Nullable Job lifecycleJob;
+
     private volatile long restsUntilNanos;
     private volatile Optional<Epoch> repaired = Optional.empty();
     private volatile ChunkRepair.Report last = ChunkRepair.Report.NONE;
@@ -70,6 +74,8 @@ public final class Maintenance {
         this.buckets = new BucketMaintenance(objects);
         this.repair = cluster.rpc(REPAIR, _ -> scrub());
         this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
+        this.volumes = volumes;
+        this.free = cluster.rpc(FREE, _ -> volumes.available());
         cluster.onChange(this::memberChanged);
     }
 
@@ -78,11 +84,7 @@ public final class Maintenance {
         restsUntilNanos = node.environment().ticker().nanos();
         node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
         repairJob = node.jobs().every("repair", interval, this::repairPass);
-        lifecycleJob = node.jobs().onLeader("lifecycle", interval, metadata, _ -> {
-            long begin = node.environment().ticker().nanos();
-            expireAndCount();
-            rest(lifecycleJob, interval, begin);
-        });
+        node.jobs().onLeader("lifecycle", interval, metadata, _ -> expireAndCount());
     }
 
     public void notifyTopics() {
@@ -140,7 +142,7 @@ public final class Maintenance {
                         .filter(member -> !member.draining())
                         .map(ClusterMember::site)
                         .toList(),
-                gaps.get());
+                gaps.get() + volumes.faults());
     }
 
     /** Whether a whole pass has run since the start and the last change of members. */
@@ -163,7 +165,10 @@ public final class Maintenance {
                 expireAndCount();
             }
             long now = node.environment().clock().unixMillis();
-            last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0, node.diskAlarm()::wasAtReserve);
+            if (epoch.staying.size() > ChunkPlacement.REPLICAS) {
+                objects.blobs().setFreeBytes(free.callAll(true, RETRY).join());
+            }
+            last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0);
             scrubbed.set(now);
             repaired = Optional.of(epoch);
             waiting.forEach(each -> each.complete(last));
@@ -171,23 +176,21 @@ public final class Maintenance {
             waiting.forEach(each -> each.completeExceptionally(e));
             throw e;
         }
-        restsUntilNanos = node.environment().ticker().nanos()
-                + node.environment().ticker().since(begin).multipliedBy(REST).toNanos();
-        rest(
-                repairJob,
-                last.missing() > 0 || !isRepaired() ? Collections.min(List.of(RETRY, interval)) : interval,
-                begin);
+        Duration rest = Collections.min(
+                List.of(interval, node.environment().ticker().since(begin).multipliedBy(REST)));
+        restsUntilNanos = node.environment().ticker().nanos() + rest.toNanos();
+        Job job = repairJob;
+        if (job != null) {
+            job.setInterval(
+                    last.missing() > 0 || !isRepaired()
+                            ? Collections.min(List.of(interval, RETRY.plus(rest)))
+                            : interval);
+        }
     }
 
     private void expireAndCount() {
-        buckets.expireAndCount(Instant.ofEpochMilli(node.environment().clock().unixMillis()));
-    }
-
-    private void rest(@Nullable Job job, Duration atLeast, long beginNanos) {
-        if (job != null) {
-            job.setInterval(Collections.max(List.of(
-                    atLeast, node.environment().ticker().since(beginNanos).multipliedBy(REST))));
-        }
+        buckets.expireAndCount(objects.instant());
+        new Queues(objects.meta()).retain(cluster.nodes(_ -> true), objects.instant());
     }
 
     private ChunkRepair.Report scrub() {

@@ -2,6 +2,8 @@ package meridian.files.maintenance;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -12,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /** The time up to which chunks have been scrubbed. It is stored, so that those that were due while the node was down are not skipped. */
 final class ScrubPosition {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubPosition.class);
+
+    private static final long PERIOD_MILLIS = Duration.ofDays(30).toMillis();
 
     private final Disk disk;
     private final Path file;
@@ -25,6 +29,25 @@ final class ScrubPosition {
                 .map(disk::read)
                 .filter(bytes -> bytes.length == Long.BYTES)
                 .map(bytes -> new ByteReader(bytes).u64());
+    }
+
+    /** A range of unsigned positions in the chunk index, both inclusive. */
+    record Slice(long first, long last) {}
+
+    /** Returns the parts of the index that became due between two times. Each position is due once in a period. */
+    static List<Slice> due(long fromMillis, long toMillis) {
+        if (toMillis <= fromMillis) {
+            return List.of();
+        }
+        if (toMillis - fromMillis >= PERIOD_MILLIS) {
+            return List.of(new Slice(0, -1));
+        }
+        long step = Long.divideUnsigned(-1, PERIOD_MILLIS);
+        long first = (fromMillis % PERIOD_MILLIS) * step;
+        long last = (toMillis % PERIOD_MILLIS) * step;
+        return Long.compareUnsigned(first, last) < 0
+                ? List.of(new Slice(first, last))
+                : List.of(new Slice(first, -1), new Slice(0, last));
     }
 
     Optional<Long> get() {

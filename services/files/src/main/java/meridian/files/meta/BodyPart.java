@@ -1,11 +1,15 @@
 package meridian.files.meta;
 
+import java.util.List;
+import java.util.Optional;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
+import meridian.files.chunk.Uid;
 import meridian.store.KeyValue;
 
 /**
@@ -40,5 +44,22 @@ public record BodyPart(Blob blob, String home, Digests digests, long writtenMill
         ByteReader in = RowFormat.reader(row);
         Blob blob = new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text())));
         return new BodyPart(blob, in.text(), Digests.read(in), in.varint(), in.varint());
+    }
+
+    /** Deletes the parts of a body, and returns their size. */
+    static long deleteAll(Table.Txn txn, Uid body) {
+        List<BodyPart> parts = txn.scan(Tables.parts(body), Uploads.PARTS_MAX).stream()
+                .map(BodyPart::of)
+                .toList();
+        txn.delete(Tables.parts(body));
+        Queues.announce(txn, parts);
+        return parts.stream().mapToLong(BodyPart::size).sum();
+    }
+
+    /** Announces the blob of the row that this one replaces, and returns its size. */
+    long releasePrevious(Table.Txn txn) {
+        Optional<BodyPart> previous = txn.get(key()).map(BodyPart::of);
+        Queues.announce(txn, previous.stream().toList());
+        return previous.map(BodyPart::size).orElse(0L);
     }
 }

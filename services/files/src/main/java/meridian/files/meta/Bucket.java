@@ -19,6 +19,7 @@ public record Bucket(
         String name, String owner, long createdMillis, String home, Map<String, String> settings, Usage usage) {
     public static final String VERSIONING = "versioning";
     public static final String QUOTA = "quota";
+    public static final String LIFECYCLE = "lifecycle";
 
     /** @param bytes including old versions and incomplete uploads */
     public record Usage(long objects, long bytes) {

@@ -1,11 +1,22 @@
 package meridian.files.meta;
 
+import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
+import meridian.base.Hashes;
 import meridian.base.Invariant;
+import meridian.base.SplitMix;
 import meridian.component.BackupSource;
 import meridian.s3.ObjectName;
 import meridian.server.Refusal;
@@ -15,14 +26,45 @@ import meridian.store.KeyValue;
 /**
  * Writes a bucket for a backup: its row, and then each version's row, its body and an empty record. Each key is as of the time at which
  * it is reached. Bodies with a customer key stay encrypted with it.
+ *
+ * <p>Neighbouring keys form a run. No body of a run is read if the previous backup has the same rows.
  */
-public record BucketExport(ObjectStore objects, BackupSource.Records out) {
+public final class BucketExport {
     // A body is one inline record, or parts: each a row, its data and an empty record.
     static final int INLINE = 0;
     static final int PART = 1;
 
     private static final int ATTEMPTS_MAX = 50;
     private static final int RECORD_BYTES = 1 << 20;
+    private static final int RUN_KEYS_MEAN = 128;
+    private static final int RUN_KEYS_MAX = 512;
+    private static final int RUN_VERSIONS_MAX = 2048;
+    private static final int READ_AHEAD_MAX = 16;
+
+    private final ObjectStore objects;
+    private final BackupSource.Records out;
+
+    /** How many large bodies in a row the previous backup lacked. The next miss reads that many at once. */
+    private int misses;
+
+    private record Entry(ObjectName name, ObjectVersion version, boolean newest) {
+        byte[] encode() {
+            return new ByteWriter(1 << 8)
+                    .text(name.key())
+                    .bool(newest)
+                    .bytes(version.encode())
+                    .toArray();
+        }
+
+        boolean isLarge() {
+            return version.size() > ObjectStore.INLINE_MAX;
+        }
+    }
+
+    public BucketExport(ObjectStore objects, BackupSource.Records out) {
+        this.objects = objects;
+        this.out = out;
+    }
 
     /** A version was deleted after it was listed. */
     private static final class Deleted extends RuntimeException {}
@@ -31,75 +73,136 @@ public record BucketExport(ObjectStore objects, BackupSource.Records out) {
     public long write(Bucket bucket, List<String> prefixes) {
         out.write(bucket.with(Bucket.Usage.NONE).encode().array());
         String table = Tables.objects(bucket.name());
-        return prefixes.stream()
+        List<Entry> run = new ArrayList<>();
+        long written = prefixes.stream()
                 .flatMap(prefix -> objects.meta().all(Tables.below(table + prefix)))
-                .mapToLong(row -> writeKey(
-                        new ObjectName(bucket.name(), row.key().toUtf8().substring(table.length())),
-                        ObjectVersion.of(row),
-                        bucket))
+                .mapToLong(row -> {
+                    String key = row.key().toUtf8().substring(table.length());
+                    run.add(new Entry(new ObjectName(bucket.name(), key), ObjectVersion.of(row), true));
+                    // The keys decide where runs end, so that a new or deleted key changes no distant run.
+                    return SplitMix.hash(key) % RUN_KEYS_MEAN == 0 || run.size() == RUN_KEYS_MAX
+                            ? flush(run, bucket)
+                            : 0;
+                })
                 .sum();
+        return written + (run.isEmpty() ? 0 : flush(run, bucket));
+    }
+
+    private long flush(List<Entry> run, Bucket bucket) {
+        List<Entry> versions = run.stream()
+                .flatMap(key -> Stream.concat(Stream.of(key), older(key, bucket)))
+                .limit(RUN_VERSIONS_MAX)
+                .toList();
+        long written = versions.size() < RUN_VERSIONS_MAX && writeRun(versions)
+                ? versions.size()
+                : run.stream().mapToLong(key -> writeKey(key, bucket)).sum();
+        run.clear();
+        return written;
     }
 
     /** A key that is overwritten meanwhile is written with its new version. */
-    private long writeKey(ObjectName name, ObjectVersion listed, Bucket bucket) {
-        Optional<ObjectVersion> newest = Optional.of(listed);
-        for (int attempt = 1; newest.isPresent() && !writeVersion(name, newest.get(), true); attempt++) {
-            Refusal.unless(attempt < ATTEMPTS_MAX, "The body of " + name + " is missing.");
+    private long writeKey(Entry listed, Bucket bucket) {
+        Optional<Entry> newest = Optional.of(listed);
+        for (int attempt = 1; newest.isPresent() && !writeRun(List.of(newest.get())); attempt++) {
+            Refusal.unless(attempt < ATTEMPTS_MAX, "The body of " + listed.name + " is missing.");
             objects.meta().catchUp();
-            newest = objects.find(name, "");
+            newest = objects.find(listed.name, "").map(version -> new Entry(listed.name, version, true));
         }
-        return newest.map(
-                        version -> 1 + (bucket.setting(Bucket.VERSIONING).isPresent() ? writeOlder(name, version) : 0))
+        return newest.map(key -> 1
+                        + older(key, bucket)
+                                .mapToLong(each -> writeRun(List.of(each)) ? 1 : 0)
+                                .sum())
                 .orElse(0L);
     }
 
     /** If the newest version is deleted meanwhile, the one before it moves into the key's own row. */
-    private long writeOlder(ObjectName name, ObjectVersion newest) {
+    private Stream<Entry> older(Entry key, Bucket bucket) {
+        if (bucket.setting(Bucket.VERSIONING).isEmpty()) {
+            return Stream.empty();
+        }
         return Stream.concat(
-                        objects.meta().all(Tables.versions(name)).map(ObjectVersion::of),
-                        Stream.of("").flatMap(id -> objects.find(name, id).stream()))
-                .mapToLong(older -> older.time() < newest.time() && writeVersion(name, older, false) ? 1 : 0)
-                .sum();
+                        objects.meta().all(Tables.versions(key.name)).map(ObjectVersion::of),
+                        Stream.of("").flatMap(id -> objects.find(key.name, id).stream()))
+                .filter(older -> older.time() < key.version.time())
+                .map(older -> new Entry(key.name, older, false));
     }
 
-    /** If it returns false, the row has no body, and a restore skips it. */
-    private boolean writeVersion(ObjectName name, ObjectVersion version, boolean newest) {
-        out.write(new ByteWriter(1 << 8)
-                .text(name.key())
-                .bool(newest)
-                .bytes(version.encode())
-                .toArray());
-        boolean written = version.isMarker() || writeBody(version);
-        out.writeEmpty();
-        return written;
-    }
-
-    private boolean writeBody(ObjectVersion version) {
+    /** Writes nothing and returns false if one of the bodies has been deleted. */
+    private boolean writeRun(List<Entry> run) {
+        MessageDigest rows = Hashes.sha256();
+        run.forEach(entry -> rows.update(entry.encode()));
         try {
-            out.writeImmutable("body " + version.body(), body -> {
-                Manifest manifest = Manifest.of(row(Tables.body(version.body())));
-                if (manifest.extents().isEmpty()) {
-                    body.write(new ByteWriter(1 << 10)
-                            .u8(INLINE)
-                            .bytes(manifest.inline())
-                            .toArray());
-                }
-                manifest.extents()
-                        .forEach(extent ->
-                                writePart(BodyPart.of(row(Tables.part(version.body(), extent.part()))), version, body));
-            });
+            out.writeImmutable(
+                    "objects " + HexFormat.of().formatHex(rows.digest()), section -> writeEntries(run, section));
             return true;
         } catch (Deleted _) {
             return false;
         }
     }
 
+    private void writeEntries(List<Entry> run, BackupSource.Records section) {
+        Deque<Entry> large = run.stream().filter(Entry::isLarge).collect(Collectors.toCollection(ArrayDeque::new));
+        Map<Entry, List<byte[]>> ahead = new HashMap<>();
+        objects.meta()
+                .map(
+                        run.stream(),
+                        entry -> Map.entry(entry, entry.isLarge() ? List.<byte[]>of() : buffer(entry.version)))
+                .forEach(read -> {
+                    section.write(read.getKey().encode());
+                    read.getValue().forEach(section::write);
+                    if (read.getKey().isLarge()) {
+                        writeLarge(large, ahead, section);
+                    }
+                    section.writeEmpty();
+                });
+    }
+
+    /** Writes the first of the large bodies, unless the previous backup has it. */
+    private void writeLarge(Deque<Entry> large, Map<Entry, List<byte[]>> ahead, BackupSource.Records section) {
+        Entry entry = large.getFirst();
+        int before = misses;
+        misses = 0;
+        section.writeImmutable("body " + entry.version.body(), body -> {
+            misses = Math.min(before + 1, READ_AHEAD_MAX);
+            if (ahead.isEmpty()) {
+                objects.meta()
+                        .map(
+                                large.stream().limit(before).filter(next -> next.version.size() <= RECORD_BYTES),
+                                next -> Map.entry(next, buffer(next.version)))
+                        .forEach(read -> ahead.put(read.getKey(), read.getValue()));
+            }
+            Optional.ofNullable(ahead.get(entry))
+                    .ifPresentOrElse(
+                            records -> records.forEach(body::write), () -> readBody(entry.version, body::write));
+        });
+        ahead.remove(large.removeFirst());
+    }
+
+    private List<byte[]> buffer(ObjectVersion version) {
+        List<byte[]> records = new ArrayList<>();
+        if (!version.isMarker()) {
+            readBody(version, records::add);
+        }
+        return records;
+    }
+
+    private void readBody(ObjectVersion version, Consumer<byte[]> body) {
+        Manifest manifest = Manifest.of(row(Tables.body(version.body())));
+        if (manifest.extents().isEmpty()) {
+            body.accept(
+                    new ByteWriter(1 << 10).u8(INLINE).bytes(manifest.inline()).toArray());
+        }
+        manifest.extents()
+                .forEach(extent ->
+                        readPart(BodyPart.of(row(Tables.part(version.body(), extent.part()))), version, body));
+    }
+
     private KeyValue row(Bytes key) {
         return objects.meta().get(key).orElseThrow(Deleted::new);
     }
 
-    private void writePart(BodyPart part, ObjectVersion version, BackupSource.Records body) {
-        body.write(new ByteWriter(1 << 8).u8(PART).bytes(part.encode()).toArray());
+    private void readPart(BodyPart part, ObjectVersion version, Consumer<byte[]> body) {
+        body.accept(new ByteWriter(1 << 8).u8(PART).bytes(part.encode()).toArray());
         BodyEncryption encryption = objects.encryption().forBackupOf(version);
         long size = encryption.plainSize(part.blob());
         PieceInput data = new PieceInput(encryption.read(objects.blobs(), part.blob(), 0, size));
@@ -107,8 +210,8 @@ public record BucketExport(ObjectStore objects, BackupSource.Records out) {
             byte[] record = new byte[(int) Math.min(left, RECORD_BYTES)];
             Invariant.check(
                     data.read(record, 0, record.length) == record.length, "a blob is shorter than its row says");
-            body.write(record);
+            body.accept(record);
         }
-        body.writeEmpty();
+        body.accept(new byte[0]);
     }
 }

@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
@@ -24,7 +25,12 @@ import meridian.store.KeyValue;
 
 /** Restores what {@link BucketExport} wrote, with its version IDs, times, ETags and locks. Versions that are already there are skipped. */
 public final class BucketImport {
-    private static final int COMMITS_AT_ONCE = 32;
+    /** Bodies up to this size are read into memory, and written concurrently. */
+    private static final int BUFFERED_BODY_MAX = 4 << 20;
+
+    private static final int BUFFERED_BYTES_MAX = 16 << 20;
+
+    private final Semaphore memory = new Semaphore(BUFFERED_BYTES_MAX);
 
     private final ObjectStore objects;
     private final Iterator<byte[]> records;
@@ -41,7 +47,7 @@ public final class BucketImport {
             Map<String, String> settings = new TreeMap<>(original.settings());
             if (!name.equals(original.name())) {
                 // The policy names the original, and the copy should neither expire objects nor send events.
-                settings.keySet().removeAll(Set.of("policy", "lifecycle", ObjectEvent.SETTING));
+                settings.keySet().removeAll(Set.of("policy", Bucket.LIFECYCLE, ObjectEvent.SETTING));
             }
             objects.buckets()
                     .create(new Bucket(
@@ -62,37 +68,75 @@ public final class BucketImport {
 
     /** Restores the versions whose keys pass the test. */
     public void run(Predicate<String> keys) {
-        Stream.generate(() -> records)
-                .takeWhile(Iterator::hasNext)
-                .map(_ -> stage(keys))
-                .flatMap(Optional::stream)
-                .gather(Gatherers.mapConcurrent(COMMITS_AT_ONCE, this::commit))
-                .forEach(_ -> {});
+        objects.meta()
+                .forEach(
+                        Stream.generate(() -> records)
+                                .takeWhile(Iterator::hasNext)
+                                .map(_ -> read(keys)),
+                        Runnable::run);
     }
 
-    /** Reads one version, and writes its blobs. */
-    private Optional<Staged> stage(Predicate<String> keys) {
+    /** Reads one version, and returns the work on it that can run beside that on others. */
+    private Runnable read(Predicate<String> keys) {
         ByteReader in = new ByteReader(records.next());
         ObjectName name = new ObjectName(bucket.name(), in.text());
         boolean newest = in.bool();
         ObjectVersion version = withOwnBody(name, ObjectVersion.of(row(in.bytes())));
-        boolean wanted =
-                keys.test(name.key()) && objects.find(name, version.id()).isEmpty();
-        Optional<Manifest> body = Optional.empty();
-        List<BodyPart> parts = new ArrayList<>();
-        for (ByteReader next = new ByteReader(records.next()); next.hasMore(); next = new ByteReader(records.next())) {
+        if (!keys.test(name.key())) {
+            readBody(records, (_, _) -> {});
+            return () -> {};
+        }
+        if (version.size() > BUFFERED_BODY_MAX) {
+            restore(name, newest, version, records);
+            return () -> {};
+        }
+        memory.acquireUninterruptibly((int) version.size());
+        List<byte[]> body = new ArrayList<>();
+        readBody(
+                Stream.generate(() -> {
+                            body.add(records.next());
+                            return body.getLast();
+                        })
+                        .iterator(),
+                (_, _) -> {});
+        return () -> {
+            try {
+                restore(name, newest, version, body.iterator());
+            } finally {
+                body.clear();
+                memory.release((int) version.size());
+            }
+        };
+    }
+
+    /** Reads the records of one body, and returns its manifest if it is inline. */
+    private static Optional<Manifest> readBody(Iterator<byte[]> body, BiConsumer<BodyPart, Iterator<byte[]>> onPart) {
+        Optional<Manifest> inline = Optional.empty();
+        for (ByteReader next = new ByteReader(body.next()); next.hasMore(); next = new ByteReader(body.next())) {
             if (next.u8() == BucketExport.INLINE) {
-                body = Optional.of(new Manifest(1, next.bytes(), List.of()));
+                inline = Optional.of(new Manifest(1, next.bytes(), List.of()));
             } else {
-                Iterator<byte[]> data = BackupSource.untilEmpty(records).iterator();
-                if (wanted) {
-                    parts.add(writePart(BodyPart.of(row(next.bytes())), version, data));
-                }
+                Iterator<byte[]> data = BackupSource.untilEmpty(body).iterator();
+                onPart.accept(BodyPart.of(row(next.bytes())), data);
                 data.forEachRemaining(_ -> {});
             }
         }
-        return Optional.of(new Staged(name, newest, version, parts.isEmpty() ? body : Optional.of(Manifest.of(parts))))
-                .filter(staged -> wanted && (version.isMarker() || staged.body.isPresent()));
+        return inline;
+    }
+
+    private void restore(ObjectName name, boolean newest, ObjectVersion version, Iterator<byte[]> body) {
+        boolean wanted = objects.find(name, bucket.setting(Bucket.VERSIONING).isPresent() ? version.id() : "")
+                .isEmpty();
+        List<BodyPart> parts = new ArrayList<>();
+        Optional<Manifest> inline = readBody(body, (part, data) -> {
+            if (wanted) {
+                parts.add(writePart(part, version, data));
+            }
+        });
+        Optional<Manifest> manifest = parts.isEmpty() ? inline : Optional.of(Manifest.of(parts));
+        if (wanted && (version.isMarker() || manifest.isPresent())) {
+            commit(new Staged(name, newest, version, manifest));
+        }
     }
 
     /** The original body may still exist. The new id is the same in each attempt, so that an interrupted one leaves no parts behind. */
@@ -131,26 +175,30 @@ public final class BucketImport {
                             original.digests(),
                             original.writtenMillis(),
                             original.size()),
-                    (_, part) -> part);
+                    (txn, part) -> {
+                        part.releasePrevious(txn);
+                        return part;
+                    });
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** What a client has written to the key meanwhile stays. */
-    private boolean commit(Staged staged) {
+    private void commit(Staged staged) {
         ObjectVersion version = staged.version;
         Bytes key = staged.newest ? Tables.object(staged.name) : Tables.version(staged.name, version.time());
-        return objects.meta().transact(txn -> {
-            Buckets.get(txn, bucket.name());
+        objects.meta().update(txn -> {
+            Bucket current = Buckets.get(txn, bucket.name());
             Optional<ObjectVersion> there = txn.get(key).map(ObjectVersion::of);
             if (there.isEmpty()) {
                 txn.put(key, version.encode());
+                Queues.count(txn, bucket.name(), staged.newest && !version.isMarker() ? 1 : 0, version.size());
+                ExpiryIndex.keyChanged(txn, current, staged.name.key());
                 staged.body.ifPresent(manifest -> txn.put(Tables.body(version.body()), manifest.encode()));
             } else if (!there.get().body().equals(version.body())) {
-                txn.delete(Tables.parts(version.body()));
+                BodyPart.deleteAll(txn, version.body());
             }
-            return there.isEmpty();
         });
     }
 }

@@ -76,8 +76,14 @@ public record Buckets(MetaStore meta) {
     }
 
     public void change(String name, UnaryOperator<Bucket> change) {
-        meta.update(
-                txn -> txn.put(Tables.bucket(name), change.apply(get(txn, name)).encode()));
+        meta.update(txn -> {
+            Bucket before = get(txn, name);
+            Bucket after = change.apply(before);
+            txn.put(Tables.bucket(name), after.encode());
+            if (!after.setting(Bucket.LIFECYCLE).equals(before.setting(Bucket.LIFECYCLE))) {
+                ExpiryIndex.rulesChanged(txn, name);
+            }
+        });
     }
 
     public void delete(String name) {
@@ -90,6 +96,7 @@ public record Buckets(MetaStore meta) {
                     txn.scan(Tables.below(Tables.uploads(name)), 1).isEmpty(),
                     "The bucket has unfinished multipart uploads: abort them.");
             txn.delete(Tables.bucket(name));
+            txn.delete(Queues.usage(name));
         });
     }
 }

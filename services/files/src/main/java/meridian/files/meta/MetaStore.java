@@ -2,13 +2,20 @@ package meridian.files.meta;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.Environment;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.cluster.Table;
+import meridian.files.chunk.Uid;
 import meridian.s3.S3Error;
 import meridian.store.Freshness;
 import meridian.store.KeyValue;
@@ -28,12 +35,48 @@ import org.jspecify.annotations.Nullable;
  * its cause. A request lasts until its thread begins the next one; reads before the first are linearizable.
  */
 public final class MetaStore extends Table {
+    private static final int ITEMS_AT_ONCE = 256;
     private static final ThreadLocal<@Nullable AtomicReference<Freshness>> REQUEST = new ThreadLocal<>();
 
     private final Supplier<Store> store;
 
-    public MetaStore(Supplier<Store> store) {
+    private final GroupCommit commits;
+
+    public MetaStore(Supplier<Store> store, Environment ports) {
         this.store = store;
+        this.commits = new GroupCommit(
+                () -> new Uid(ports.clock().unixMillis(), ports.randomness().nextLong()));
+    }
+
+    /** Maps items concurrently within this thread's request, so that their transactions share commits. It keeps their order. */
+    public <T, R> Stream<R> map(Stream<T> items, Function<T, R> work) {
+        Runnable request = request();
+        return items.gather(Gatherers.mapConcurrent(ITEMS_AT_ONCE, item -> {
+            request.run();
+            return work.apply(item);
+        }));
+    }
+
+    <T> void forEach(Stream<T> items, Consumer<T> work) {
+        map(items, item -> {
+                    work.accept(item);
+                    return true;
+                })
+                .forEach(_ -> {});
+    }
+
+    /** Returns the distinct names between the prefix and the next slash, with one read for each. */
+    Stream<String> names(String prefix) {
+        KeyRange table = Tables.below(prefix);
+        Function<Bytes, Optional<String>> first = start -> scan(new KeyRange(start, table.end()), 1).stream()
+                .findFirst()
+                .map(row -> row.key().toUtf8().substring(prefix.length()).split("/", 2)[0]);
+        return Stream.iterate(
+                        first.apply(table.start()),
+                        Optional::isPresent,
+                        name -> first.apply(
+                                Tables.below(prefix + name.orElseThrow() + "/").end()))
+                .map(Optional::orElseThrow);
     }
 
     @Override
@@ -79,7 +122,7 @@ public final class MetaStore extends Table {
 
     @Override
     public CompletableFuture<Reply<Store.TransactionResult>> submit(Transaction transaction) {
-        return store().transact(transaction);
+        return commits.submit(store(), transaction);
     }
 
     private Store store() {

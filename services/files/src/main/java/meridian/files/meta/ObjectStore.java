@@ -126,6 +126,7 @@ public record ObjectStore(
                 S3Error.RequestTimeout.unless(
                         txn.get(Tables.epoch(epoch)).isPresent(), "The upload took too long and was aborted.");
                 txn.put(part.key(), part.encode());
+                Queues.announce(txn, List.of(part));
                 return commit.apply(txn, part);
             });
         } finally {
@@ -189,7 +190,7 @@ public record ObjectStore(
     public Optional<ObjectVersion> delete(ObjectName name, String id, Precondition condition, boolean bypass) {
         return meta.transact(txn -> {
             VersionStack stack = new VersionStack(meta, txn, name);
-            Optional<KeyValue> row = VersionStack.find(meta, name, id);
+            Optional<KeyValue> row = id.isEmpty() ? stack.newestRow : VersionStack.find(meta, name, id);
             condition.check(row.map(ObjectVersion::of));
             row.filter(_ -> !id.isEmpty())
                     .map(ObjectVersion::of)
@@ -215,6 +216,7 @@ public record ObjectStore(
             KeyValue row = txn.unchanged(row(name, id));
             ObjectVersion version = ObjectVersion.of(row);
             txn.put(row.key(), version.with(change.apply(version.labels())).encode());
+            ExpiryIndex.keyChanged(txn, Buckets.get(txn, name.bucket()), name.key());
         });
     }
 

@@ -47,6 +47,7 @@ public record Uploads(ObjectStore objects) {
         objects.encryption().require(upload.labels());
         return objects.writePart(upload.name(), upload.id(), number, payload, (txn, part) -> {
             requireOpen(txn, upload);
+            Queues.count(txn, upload.name().bucket(), 0, part.size() - part.releasePrevious(txn));
             return part;
         });
     }
@@ -94,6 +95,16 @@ public record Uploads(ObjectStore objects) {
             S3Error.InvalidRequest.unless(
                     unused.size() <= GAPS_MAX, "More than 100 runs of uploaded parts are left out.");
             unused.forEach(txn::delete);
+            Queues.announce(
+                    txn,
+                    all.stream()
+                            .filter(part -> !etags.containsKey(part.number()))
+                            .toList());
+            Queues.count(
+                    txn,
+                    upload.name().bucket(),
+                    0,
+                    -all.stream().mapToLong(BodyPart::size).sum());
             Manifest manifest = Manifest.of(parts);
             txn.put(Tables.body(upload.id()), manifest.encode());
             txn.delete(upload.key());
@@ -117,7 +128,7 @@ public record Uploads(ObjectStore objects) {
         objects.meta().update(txn -> {
             requireOpen(txn, upload);
             txn.delete(upload.key());
-            txn.delete(Tables.parts(upload.id()));
+            Queues.count(txn, upload.name().bucket(), 0, -BodyPart.deleteAll(txn, upload.id()));
         });
     }
 }

@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import meridian.base.Bytes;
 import meridian.cluster.Table;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
@@ -15,6 +16,7 @@ final class VersionStack {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
     final Bucket bucket;
+    final Optional<KeyValue> newestRow;
     private final MetaStore meta;
     private final Table.Txn txn;
     private final ObjectName name;
@@ -25,7 +27,8 @@ final class VersionStack {
         this.txn = txn;
         this.name = name;
         this.bucket = Buckets.get(txn, name.bucket());
-        this.newest = txn.get(Tables.object(name)).map(ObjectVersion::of);
+        this.newestRow = txn.get(Tables.object(name));
+        this.newest = newestRow.map(ObjectVersion::of);
     }
 
     /** @param id empty for the newest */
@@ -72,6 +75,9 @@ final class VersionStack {
                     : older(meta, name, ObjectVersion.NULL).map(this::take);
         }
         txn.put(Tables.object(name), next.encode());
+        changed(
+                Optional.of(next),
+                next.size() - replaced.map(ObjectVersion::size).orElse(0L));
         Uid released = replaced.map(ObjectVersion::body).orElse(Uid.NONE);
         if (!released.equals(next.body())) {
             count(released, -1);
@@ -88,7 +94,19 @@ final class VersionStack {
         before.ifPresentOrElse(
                 older -> txn.put(txn.unchanged(row).key(), take(older).encode()), () -> take(row));
         count(ObjectVersion.of(row).body(), -1);
+        changed(
+                row.key().equals(Tables.object(name)) ? before.map(ObjectVersion::of) : newest,
+                -ObjectVersion.of(row).size());
         return ObjectVersion.of(row);
+    }
+
+    private void changed(Optional<ObjectVersion> nextNewest, long moreBytes) {
+        Queues.count(txn, bucket.name(), visible(nextNewest) - visible(newest), moreBytes);
+        ExpiryIndex.keyChanged(txn, bucket, name.key());
+    }
+
+    private static long visible(Optional<ObjectVersion> version) {
+        return version.filter(found -> !found.isMarker()).isPresent() ? 1 : 0;
     }
 
     private ObjectVersion take(KeyValue row) {
@@ -109,8 +127,13 @@ final class VersionStack {
                 return;
             }
             txn.delete(Tables.body(body));
-            if (!manifest.extents().isEmpty()) {
-                txn.delete(Tables.parts(body));
+            if (manifest.extents().size() == 1) {
+                // Without a range, the transaction can share a commit.
+                Bytes key = Tables.part(body, manifest.extents().getFirst().part());
+                Queues.announce(txn, txn.get(key).map(BodyPart::of).stream().toList());
+                txn.delete(key);
+            } else if (!manifest.extents().isEmpty()) {
+                BodyPart.deleteAll(txn, body);
             }
         });
     }

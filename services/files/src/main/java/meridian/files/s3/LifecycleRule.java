@@ -122,7 +122,7 @@ public final class LifecycleRule {
 
     /** The value of {@code x-amz-expiration}; empty if no rule expires this version. */
     static Optional<String> expirationHeader(Bucket bucket, String key, ObjectVersion newest) {
-        return bucket.setting("lifecycle").stream()
+        return bucket.setting(Bucket.LIFECYCLE).stream()
                 .flatMap(document -> parse(document).stream())
                 .flatMap(rule -> rule.expiry(key, newest).map(time -> Map.entry(time, rule.id)).stream())
                 .min(Map.Entry.comparingByKey())
@@ -157,14 +157,19 @@ public final class LifecycleRule {
     }
 
     /** @param newest a delete marker only if it has no older versions */
-    public boolean expires(String key, ObjectVersion newest, Instant now) {
-        return (markers && newest.isMarker() && concerns(key, newest.labels()))
-                || expiry(key, newest).filter(now::isAfter).isPresent();
+    public Optional<Instant> due(String key, ObjectVersion newest) {
+        return markers && newest.isMarker() && concerns(key, newest.labels())
+                ? Optional.of(Instant.EPOCH)
+                : expiry(key, newest);
     }
 
     /** @param newer the number of the key's noncurrent versions that are newer than this one */
-    public boolean expires(String key, ObjectVersion old, long newer, Instant replaced, Instant now) {
-        return newer >= noncurrentKept && concerns(key, old.labels()) && isOver(noncurrent, replaced, now);
+    public Optional<Instant> due(String key, ObjectVersion old, long newer, Instant replaced) {
+        return after(noncurrent, replaced).filter(_ -> newer >= noncurrentKept && concerns(key, old.labels()));
+    }
+
+    public boolean abortsUploads() {
+        return enabled && uploads.isPresent();
     }
 
     public boolean aborts(Upload upload, Instant now) {

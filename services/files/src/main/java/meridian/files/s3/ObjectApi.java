@@ -1,12 +1,14 @@
 package meridian.files.s3;
 
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Gatherers;
+import java.util.stream.Collectors;
 import meridian.access.Permission;
 import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
@@ -18,7 +20,6 @@ import meridian.s3.Xml;
 /** Writes, copies, tags and deletes objects. */
 record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
     private static final int DELETES_MAX = 1000;
-    private static final int DELETES_AT_ONCE = 32;
 
     void put(S3Request request) throws IOException {
         S3Error.InvalidArgument.unless(!request.query.containsKey("partNumber"), "A part needs an uploadId.");
@@ -109,13 +110,22 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
                 requested.all("Object").size() <= DELETES_MAX, "One request deletes at most 1000 objects.");
         Xml result = Xml.result("DeleteResult");
         boolean quiet = requested.text("Quiet").equals("true");
-        requested.all("Object").stream()
-                .gather(Gatherers.mapConcurrent(DELETES_AT_ONCE, object -> deleteOne(request, object, quiet)))
+        // The versions of one key are deleted in turn, since their transactions would conflict.
+        Map<String, List<Xml>> byKey = requested.all("Object").stream()
+                .collect(Collectors.groupingBy(object -> object.text("Key"), LinkedHashMap::new, Collectors.toList()));
+        objects.meta()
+                .map(
+                        byKey.values().stream(),
+                        versions -> versions.stream()
+                                .map(object -> deleteOne(request, object, quiet, true))
+                                .toList())
+                .flatMap(List::stream)
+                .toList()
                 .forEach(report -> report.accept(result));
         request.respond(result);
     }
 
-    private Consumer<Xml> deleteOne(S3Request request, Xml object, boolean quiet) {
+    private Consumer<Xml> deleteOne(S3Request request, Xml object, boolean quiet, boolean concurrent) {
         String id = object.text("VersionId");
         BiFunction<Xml, String, Xml> entry = (result, kind) ->
                 result.child(kind).add("Key", object.text("Key")).addUnlessEmpty("VersionId", id);
@@ -147,6 +157,10 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
                             .addUnlessEmpty("DeleteMarker", marker.isEmpty() ? "" : "true")
                             .addUnlessEmpty("DeleteMarkerVersionId", marker);
         } catch (S3Error.Raised e) {
+            if (concurrent && e.error() == S3Error.SlowDown) {
+                // Copies of one body conflict with each other, so this one is repeated after the others.
+                return result -> deleteOne(request, object, quiet, false).accept(result);
+            }
             return result ->
                     entry.apply(result, "Error").add("Code", e.error()).add("Message", String.valueOf(e.getMessage()));
         }

@@ -1,0 +1,176 @@
+package meridian.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.base.Machine;
+import meridian.component.BackupSource;
+import meridian.files.FilesFixture.Machinery;
+import meridian.files.maintenance.BucketMaintenance;
+import meridian.files.meta.Bucket;
+import meridian.files.meta.BucketExport;
+import meridian.files.meta.BucketImport;
+import meridian.files.meta.ObjectMetadata;
+import meridian.files.meta.ObjectStore;
+import meridian.s3.ObjectName;
+import meridian.s3.S3Error;
+import org.junit.jupiter.api.Test;
+
+/** Checks what the background jobs achieve without a full check, and how much metadata they read for it. */
+class BackgroundWorkTest extends WithFiles {
+    private static final int CHUNKED = 17_000;
+
+    private static ObjectName name(int number) {
+        return new ObjectName("box", "k" + number);
+    }
+
+    private void put(int from, int to, int size, ObjectStore.Precondition condition) {
+        files.objects()
+                .meta()
+                .map(IntStream.range(from, to).boxed(), number -> {
+                    try {
+                        return files.objects()
+                                .put(
+                                        name(number),
+                                        new StorageFaultsTest.Given(Bytes.wrap(new byte[size]), () -> {}),
+                                        ObjectMetadata.NONE,
+                                        condition);
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                })
+                .forEach(_ -> {});
+    }
+
+    private void put(int from, int to, int size) {
+        put(from, to, size, ObjectStore.Precondition.NONE);
+    }
+
+    private void passes(Duration grace) {
+        files.nodes.subList(0, 3).forEach(node -> node.pass(grace));
+    }
+
+    private long reads(Runnable work) {
+        files.reads.set(0);
+        work.run();
+        return files.reads.get();
+    }
+
+    private long readsToRepair(int number) {
+        passes(Duration.ZERO);
+        Machinery node = files.nodes.get(2);
+        node.cut = true;
+        put(number, number + 1, CHUNKED);
+        node.cut = false;
+        files.nodes.forEach(each -> each.losePower(() -> {}));
+        return reads(() -> assertThat(node.pass(Duration.ZERO).restored()).isOne());
+    }
+
+    @Test
+    void a_missed_chunk_is_repaired_after_a_restart_at_the_same_cost_with_ten_times_the_data() {
+        put(0, 20, CHUNKED);
+        long small = readsToRepair(1000);
+        put(20, 200, CHUNKED);
+        assertThat(readsToRepair(1001)).isEqualTo(small);
+    }
+
+    @Test
+    void a_node_refills_lost_volumes_and_a_wiped_folder() {
+        put(0, 20, CHUNKED);
+        passes(Duration.ZERO);
+        Machinery node = files.nodes.get(1);
+        node.files().forEach(Machine.disk()::delete);
+        assertThat(node.pass(Duration.ZERO).restored()).isEqualTo(20);
+        node.losePower(() -> Machine.disk().delete(node.folder));
+        assertThat(node.pass(Duration.ZERO).restored()).isEqualTo(20);
+    }
+
+    @Test
+    void deleted_and_uncommitted_data_is_freed_after_the_grace_period() {
+        put(0, 1, CHUNKED);
+        passes(Duration.ZERO);
+        files.objects().delete(name(0), "", ObjectStore.Precondition.NONE);
+        assertThatThrownBy(() -> put(1, 2, CHUNKED, _ -> S3Error.PreconditionFailed.unless(false, "refused")))
+                .hasMessageContaining("refused");
+        passes(Duration.ofHours(1));
+        assertThat(files.nodes.get(1).files()).isNotEmpty();
+        passes(Duration.ZERO);
+        assertThat(files.nodes).allMatch(node -> node.files().isEmpty());
+    }
+
+    private void afterDays(int days) {
+        new BucketMaintenance(files.objects())
+                .expireAndCount(files.objects().instant().plus(Duration.ofDays(days)));
+    }
+
+    @Test
+    void usage_and_expiry_read_no_objects_until_they_are_due() {
+        put(0, 150, 10);
+        files.objects()
+                .buckets()
+                .change(
+                        "box",
+                        bucket -> bucket.with(
+                                Bucket.LIFECYCLE,
+                                "<LifecycleConfiguration><Rule><Status>Enabled</Status><Expiration><Days>5</Days></Expiration></Rule></LifecycleConfiguration>"));
+        afterDays(0);
+        put(150, 300, 10);
+        afterDays(0);
+        assertThat(files.objects().buckets().get("box").usage()).isEqualTo(new Bucket.Usage(300, 3000));
+        assertThat(reads(() -> afterDays(1))).isLessThan(30);
+
+        afterDays(7);
+        afterDays(7);
+        assertThat(files.objects().buckets().get("box").usage()).isEqualTo(Bucket.Usage.NONE);
+        assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
+                .containsExactly("b/box");
+    }
+
+    /** Skips the sections that it has seen, as a backup's destination does. */
+    private record Incremental(Set<String> known, List<byte[]> records) implements BackupSource.Records {
+        @Override
+        public void write(byte[] record) {
+            records.add(record);
+        }
+
+        @Override
+        public void writeImmutable(String identity, Consumer<BackupSource.Records> content) {
+            if (known.add(identity)) {
+                content.accept(this);
+            }
+        }
+    }
+
+    @Test
+    void a_backup_restores_all_objects_and_the_next_reads_only_the_changed_run_and_chunk() {
+        put(0, 40, CHUNKED);
+        put(40, 1000, 10);
+        Bucket box = files.objects().buckets().get("box");
+        Incremental backup = new Incremental(new HashSet<>(), new ArrayList<>());
+        assertThat(new BucketExport(files.objects(), backup).write(box, List.of("")))
+                .isEqualTo(1000);
+        new BucketImport(files.objects(), "copy", backup.records.iterator()).run(_ -> true);
+        afterDays(0);
+        assertThat(files.objects().buckets().get("copy").usage())
+                .isEqualTo(new Bucket.Usage(1000, 40L * CHUNKED + 9600));
+
+        backup.records.clear();
+        put(20, 21, CHUNKED);
+        new BucketExport(files.objects(), backup).write(box, List.of(""));
+        assertThat(backup.records)
+                .hasSizeLessThan(1600)
+                .filteredOn(record -> record.length == CHUNKED)
+                .hasSize(1);
+    }
+}
