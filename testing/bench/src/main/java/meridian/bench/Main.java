@@ -27,6 +27,7 @@ import meridian.bench.sql.SqlCommand;
 import meridian.bench.time.BoundCommand;
 import meridian.bench.time.ClockCommand;
 import meridian.bench.time.TimeCommand;
+import meridian.bench.volume.VolumeCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.OptionSpec;
@@ -57,6 +58,7 @@ import picocli.CommandLine.Model.OptionSpec;
             ZooKeeperCommand.class,
             AutoscaleCommand.class,
             IdleCommand.class,
+            VolumeCommand.class,
             MixedCommand.class,
             ChartCommand.class,
             LoadCommand.class
