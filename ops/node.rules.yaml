@@ -37,7 +37,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.cluster }} has no leader: writes and linearizable reads fail"
-          description: "No reachable node has a leader. A majority of the members must be running and connected; see `./meridian status`."
+          description: "No reachable node has a leader. A majority of the voters must be running and connected; see `./meridian status`."
       - alert: MeridianNodeCutOff
         expr: meridian_raft_leader_known == 0 and on (cluster) max by (cluster) (meridian_raft_leader_known) == 1
         for: 1m

@@ -129,7 +129,7 @@ public final class Cluster implements AutoCloseable {
                 link.filter(LinkStatus::connected).flatMap(LinkStatus::roundTrip));
     }
 
-    /** Returns whether a majority of the members has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
+    /** Returns whether a majority of the voters has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
     public boolean isDead(NodeId node) {
         return detector.isDead(node);
     }
@@ -139,7 +139,7 @@ public final class Cluster implements AutoCloseable {
         return member.liveness() == Liveness.STOPPED || isDead(member.node());
     }
 
-    /** Returns whether a majority of the members has lost this one for the given time. */
+    /** Returns whether a majority of the voters has lost this one for the given time. */
     public boolean isDeadFor(NodeId node, Duration time) {
         return detector.isDeadFor(node, time);
     }
@@ -198,7 +198,10 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void poll() {
-        detector.poll(nodes().collect(Collectors.toSet()), links.links());
+        detector.poll(
+                nodes().collect(Collectors.toSet()),
+                Member.voters(group.store().group().members()),
+                links.links());
         Map<NodeId, ClusterMember> before = polled;
         polled = members().stream()
                 .collect(Collectors.toMap(

@@ -15,7 +15,7 @@ public record ClusterMember(Site site, Liveness liveness, boolean draining, Opti
         ALIVE,
         /** Disconnected, or its heartbeats are late. This node's opinion only: it may steer requests, but not move data. */
         SUSPECT,
-        /** A majority of the members has suspected it for {@code cluster.dead-after}. It may still serve clients. */
+        /** A majority of the voters has suspected it for {@code cluster.dead-after}. It may still serve clients. */
         DEAD,
         /** Its machine refuses connections, so its process is known not to run. */
         STOPPED

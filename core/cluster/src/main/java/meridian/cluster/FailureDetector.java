@@ -18,8 +18,8 @@ import meridian.cluster.ClusterMember.Liveness;
 import meridian.net.LinkStatus;
 
 /**
- * The failure detector of one node. A peer is suspect by this node's own link to it, and dead once a majority of all
- * members has suspected it for long enough. It does no I/O: its owner polls it, and fetches the other members' views.
+ * The failure detector of one node. A peer is suspect by this node's own link to it, and dead once a majority of the
+ * voters of the system group has suspected it for long enough. It does no I/O: its owner polls it, and fetches the other members' views.
  */
 public final class FailureDetector {
     public static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -42,6 +42,7 @@ public final class FailureDetector {
     private final Map<NodeId, Long> suspectSince = new HashMap<>();
     private final Map<NodeId, Received> views = new HashMap<>();
     private Set<NodeId> members = Set.of();
+    private Set<NodeId> voters = Set.of();
     private long polled;
     private long distrustedUntil;
 
@@ -65,14 +66,15 @@ public final class FailureDetector {
     }
 
     /** Updates the liveness of all members. It must be called every {@link #POLL_INTERVAL}. */
-    public synchronized void poll(Set<NodeId> current, List<LinkStatus> links) {
+    public synchronized void poll(Set<NodeId> current, Set<NodeId> currentVoters, List<LinkStatus> links) {
         detectPause();
         polled = ticker.nanos();
         members = current;
+        voters = currentVoters;
         suspectSince.keySet().retainAll(members);
         views.keySet().retainAll(members);
         Map<NodeId, List<LinkStatus>> byPeer = links.stream().collect(Collectors.groupingBy(LinkStatus::peer));
-members.forEach(member -> liveness(member, byPeer.getOrDefault(member, List.of())));
+        members.forEach(member -> liveness(member, byPeer.getOrDefault(member, List.of())));
     }
 
     /** Detects that this process was paused. That time says nothing about the peers, so it is not counted against them. */
@@ -122,23 +124,31 @@ members.forEach(member -> liveness(member, byPeer.getOrDefault(member, List.of()
     }
 
     /**
-     * Returns whether a majority of all members, including this node, has suspected the member for {@code cluster.dead-after}. It
+     * Returns whether a majority of the voters, and this node, have suspected the member for {@code cluster.dead-after}. It
      * applies to a stopped member too.
      */
     public synchronized boolean isDead(NodeId member) {
         return isOverdue(member) && hasMajority(view -> view.overdue.contains(member.name()));
     }
 
-    /** Returns whether a majority of all members, including this node, has suspected the member for the given time. */
+    /** Returns whether a majority of the voters, and this node, have suspected the member for the given time. */
     public synchronized boolean isDeadFor(NodeId member, Duration time) {
         detectPause();
         Predicate<Map<String, Long>> agrees = millis -> millis.getOrDefault(member.name(), -1L) >= time.toMillis();
         return agrees.test(suspectedMillis()) && hasMajority(view -> agrees.test(view.suspectedMillis));
     }
 
-    /** Returns whether this node and the members whose views agree are a majority. */
+    /** Returns whether a majority of the voters agrees with this node. So the side of a partition that can write also decides this. */
     private boolean hasMajority(Predicate<View> agrees) {
-        return 1 + currentViews().map(Received::view).filter(agrees).count() > members.size() / 2;
+        return voters.stream()
+                        .filter(voter -> voter.equals(self)
+                                || Optional.ofNullable(views.get(voter))
+                                        .filter(this::isCurrent)
+                                        .map(Received::view)
+                                        .filter(agrees)
+                                        .isPresent())
+                        .count()
+                > voters.size() / 2;
     }
 
     private Map<String, Long> suspectedMillis() {
@@ -149,8 +159,11 @@ members.forEach(member -> liveness(member, byPeer.getOrDefault(member, List.of()
     }
 
     private Stream<Received> currentViews() {
-        return views.values().stream()
-                .filter(each -> ticker.since(each.requested).compareTo(VIEW_TTL) < 0);
+        return views.values().stream().filter(this::isCurrent);
+    }
+
+    private boolean isCurrent(Received view) {
+        return ticker.since(view.requested).compareTo(VIEW_TTL) < 0;
     }
 
     /** Returns the view that this node sends to the others. */

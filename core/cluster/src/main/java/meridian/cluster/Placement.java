@@ -1,12 +1,12 @@
 package meridian.cluster;
 
-import java.util.stream.Collectors;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Chooses nodes for replicas: in as many regions as possible, and within a region in as many zones as possible. */
 public final class Placement {
@@ -21,11 +21,13 @@ public final class Placement {
         List<Site> chosen = new ArrayList<>(existing);
         List<Site> left = new ArrayList<>(candidates);
         left.removeIf(site -> existing.stream().anyMatch(each -> each.node().equals(site.node())));
-        
+
         while (chosen.size() < count && !left.isEmpty()) {
-            Map<String, Long> regions = count(chosen, Site::region); Map<String, Long> zones = count(chosen, Site::failureDomain);
-Comparator<Site> crowding = Comparator.<Site>comparingLong(site -> regions.getOrDefault(site.region(), 0L)).thenComparingLong(site -> zones.getOrDefault(site.failureDomain(), 0L));
-chosen.add(Collections.min(left, crowding));
+            Map<String, Long> regions = count(chosen, Site::region);
+            Map<String, Long> zones = count(chosen, Site::failureDomain);
+            Comparator<Site> crowding = Comparator.<Site>comparingLong(site -> regions.getOrDefault(site.region(), 0L))
+                    .thenComparingLong(site -> zones.getOrDefault(site.failureDomain(), 0L));
+            chosen.add(Collections.min(left, crowding));
             left.remove(chosen.getLast());
         }
         return chosen;
@@ -38,5 +40,7 @@ chosen.add(Collections.min(left, crowding));
         return spread(spread(existing, inside, count), candidates, count);
     }
 
-private static Map<String, Long> count(List<Site> sites, Function<Site, String> domain) { return sites.stream().collect(Collectors.groupingBy(domain, Collectors.counting())); }
+    private static Map<String, Long> count(List<Site> sites, Function<Site, String> domain) {
+        return sites.stream().collect(Collectors.groupingBy(domain, Collectors.counting()));
+    }
 }

@@ -3,6 +3,7 @@ package meridian.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,6 +30,8 @@ class FailureDetectorTest {
     private final AtomicLong nanos = new AtomicLong();
     private final HeartbeatHistory heartbeats = new HeartbeatHistory(Duration.ofMillis(500), nanos::get);
     private final FailureDetector detector = new FailureDetector(new NodeId("n1"), Duration.ofSeconds(10), nanos::get);
+    private final Set<NodeId> voters = new HashSet<>(Set.of(new NodeId("n1"), PEER, WITNESS));
+    private final Set<NodeId> members = new HashSet<>(voters);
     private boolean refused;
 
     private List<LinkStatus> links() {
@@ -50,7 +53,7 @@ class FailureDetectorTest {
     private Liveness afterSilence(double seconds, FailureDetector.View... ofWitness) {
         for (int poll = 0; poll < 2 * seconds; poll++) {
             nanos.addAndGet(FailureDetector.POLL_INTERVAL.toNanos());
-            detector.poll(Set.of(new NodeId("n1"), PEER, WITNESS), links());
+            detector.poll(members, voters, links());
             Stream.of(ofWitness).forEach(view -> detector.receive(WITNESS, view, nanos.get()));
         }
         return detector.liveness(PEER, links());
@@ -108,5 +111,15 @@ class FailureDetectorTest {
         refused = true;
         assertThat(afterSilence(5)).isEqualTo(Liveness.STOPPED);
         assertThat(afterSilence(1, REACHED)).isEqualTo(Liveness.SUSPECT);
+    }
+
+    @Test
+    void learners_do_not_count_for_the_majority() {
+        Stream.of("n4", "n5", "n6").map(NodeId::new).forEach(members::add);
+        assertThat(afterSilence(20, LOST)).isEqualTo(Liveness.DEAD);
+
+        voters.remove(WITNESS);
+        voters.add(new NodeId("n4"));
+        assertThat(afterSilence(1, LOST)).isEqualTo(Liveness.SUSPECT);
     }
 }

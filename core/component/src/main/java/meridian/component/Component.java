@@ -56,6 +56,11 @@ public interface Component<C> {
         return Optional.empty();
     }
 
+    /** Returns the folders outside the data folder in which it stores data. Child processes cannot read them. */
+    default List<Path> privateFolders(C config) {
+        return List.of();
+    }
+
     /** Returns what {@code meridian env}, {@code up} and {@code dev} need to know about its clients. */
     default Optional<ClientProtocol> protocol() {
         return Optional.empty();

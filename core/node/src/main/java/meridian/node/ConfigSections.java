@@ -135,7 +135,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "dead-after",
                         Kinds.PERIOD,
                         "10s",
-                        "A member is suspect when its heartbeats are late or its connection is lost, and dead when a majority of the members has suspected it for this time. Requests to all nodes do not wait for a dead one."));
+                        "A member is suspect when its heartbeats are late or its connection is lost, and dead when a majority of the voters has suspected it for this time. Requests to all nodes do not wait for a dead one."));
     }
 
     private record PeerPort(PortConfig port, Optional<Path> secretFile) {

@@ -1,5 +1,7 @@
 package meridian.node;
 
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import meridian.component.ClientPort;
 import meridian.component.Component;
@@ -30,6 +32,10 @@ public record ConfiguredComponent<C>(Component<C> component, C config) {
 
     public Optional<PortConfig> port() {
         return component.port(config);
+    }
+
+    List<Path> privateFolders() {
+        return component.privateFolders(config);
     }
 
     RunningComponent start(NodeContext node) throws InterruptedException {

@@ -144,6 +144,7 @@ public record NodeConfig(
     List<Path> privatePaths(Optional<Path> file) {
         return Stream.of(
                         Stream.of(node.data()),
+                        components.stream().flatMap(each -> each.privateFolders().stream()),
                         file.stream(),
                         file.map(each -> each.toAbsolutePath().getParent()).stream(),
                         peer.secretFile().stream(),

@@ -24,6 +24,9 @@ final class SnapshotServe implements AutoCloseable {
     private static final int OPEN_MAX = 2;
     private static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
+    /** A reader is given the time to check and install a snapshot at 10 MB per second. */
+    private static final long INSTALL_NANOS_PER_BYTE = 100;
+
     private final StateMachine machine;
     private final Disk disk;
     private final Ticker ticker;
@@ -33,6 +36,7 @@ final class SnapshotServe implements AutoCloseable {
     private final Map<Long, Open> open = new ConcurrentHashMap<>();
 
     private long lastId;
+    private volatile long installedAtNanos;
 
     private static final class Open {
         final StateMachine.Snapshot snapshot;
@@ -49,6 +53,7 @@ final class SnapshotServe implements AutoCloseable {
         this.machine = machine;
         this.disk = disk;
         this.ticker = ticker;
+        this.installedAtNanos = ticker.nanos();
     }
 
     void start(Transport transport) {
@@ -96,13 +101,17 @@ final class SnapshotServe implements AutoCloseable {
     private byte[] close(byte[] request) {
         Open opened = open.remove(new ByteReader(request).varint());
         if (opened != null) {
+            long installing = INSTALL_NANOS_PER_BYTE
+                    * opened.files.stream().mapToLong(disk::size).sum();
+            installedAtNanos = Math.max(installedAtNanos, ticker.nanos() + installing);
             opened.snapshot.close();
         }
         return new byte[0];
     }
 
+    /** Returns whether a member is reading a snapshot, or may still be installing it. */
     boolean isServing() {
-        return !open.isEmpty();
+        return !open.isEmpty() || ticker.nanos() < installedAtNanos;
     }
 
     /** A reader that aborts never closes its snapshot, which stays on disk until this runs. */

@@ -111,7 +111,7 @@ final class CatalogueFormat {
             step.put(row.getKey(), row.getValue());
             bytes += row.getValue().length();
             if (bytes > STEP_BYTES) {
-                step.keySet().forEach(last::remove);
+                last.keySet().removeAll(step.keySet());
                 steps.add(step);
                 step = new TreeMap<>();
                 bytes = 0;

@@ -47,7 +47,7 @@ final class ProgressRpc implements Census, Reports.Peers {
                 .rpc(
                         PROGRESS,
                         group -> new NodeState(
-                                host.map(own -> own.progress(number -> group == ALL_GROUPS || group == number))
+                                host.map(own -> own.progress(number -> group == ALL_GROUPS || group.equals(number)))
                                         .orElse(Map.of()),
                                 roundTrips(),
                                 backup,

@@ -1,6 +1,5 @@
 package meridian.spaces;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -143,20 +142,7 @@ final class Reconciler {
     }
 
     private Set<NodeId> wanted(Catalogue catalogue) {
-        if (number != 0) {
-            return catalogue.votersOf(number);
-        }
-        Set<NodeId> voting = Member.voters(first.members());
-        if (voting.size() == first.members().size() && voting.size() <= SystemVoters.MAX) {
-            return voting;
-        }
-        Set<NodeId> leaving = new HashSet<>(first.lost().get());
-        leaving.addAll(first.draining().get());
-        return new SystemVoters(
-                        first.eligibleSites(catalogue),
-                        context.reports().peers().alive(),
-                        leaving)
-                .wanted(voting, first.self(), catalogue.home());
+        return number == 0 ? first.wantedVoters(context.reports().peers()::alive) : catalogue.votersOf(number);
     }
 
     /** A member that the operator has promoted is first recorded as added with a vote, so that it can get its vote back. */

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -409,6 +410,10 @@ final class RunningSpaces implements Spaces, RunningComponent {
     /** The member itself may have left a space already. */
     @Override
     public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        Set<NodeId> voting = Member.voters(first.members());
+        if (voting.contains(member) && !voting.containsAll(first.wantedVoters(census::alive))) {
+            return List.of(DEFAULT + " is adding a voter");
+        }
         return member.equals(node.links().self())
                 ? List.of()
                 : handovers(member).stream()

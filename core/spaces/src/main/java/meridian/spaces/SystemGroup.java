@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -84,6 +85,21 @@ record SystemGroup(
                 .distinct()
                 .map(node -> sites.getOrDefault(node, Site.unknown(node)))
                 .toList();
+    }
+
+    /** Returns the members that are to vote in this group. */
+    Set<NodeId> wantedVoters(Supplier<Set<NodeId>> alive) {
+        Set<NodeId> voting = Member.voters(members());
+        if (voting.size() == members().size() && voting.size() <= SystemVoters.MAX) {
+            return voting;
+        }
+        Set<NodeId> leaving = new HashSet<>(lost.get());
+        leaving.addAll(draining.get());
+        return new SystemVoters(eligibleSites(catalogue()), alive.get(), leaving)
+                .wanted(
+                        voting,
+                        control.store().group().leader().orElse(self()),
+                        catalogue().home());
     }
 
     /** Returns the settings with which a replica of another group shares the node's memory. */

@@ -1,8 +1,11 @@
 package meridian.spaces;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,16 +39,31 @@ record SystemVoters(List<Site> eligible, Set<NodeId> alive, Set<NodeId> leaving)
             // A node announces its region shortly after its first start.
             return voting;
         }
-        List<Site> atHome = candidates.stream()
-                .filter(site -> site.region().equals(home))
-                .limit(1)
-                .toList();
+
         // A voter without a replacement keeps its vote, since it may return.
         return Stream.concat(
-                        Placement.spread(atHome, candidates, MAX).stream().map(Site::node),
+                        Placement.spread(required(candidates, voting, home), candidates, MAX).stream()
+                                .map(Site::node),
                         voting.stream().sorted(Comparator.comparing(node -> !alive.contains(node))))
                 .distinct()
                 .limit(MAX)
                 .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The home region needs a voter. Of exactly two regions one has the majority, which is the home or else the larger one. */
+    private static List<Site> required(List<Site> candidates, Set<NodeId> voting, String home) {
+        Map<String, List<Site>> regions =
+                candidates.stream().collect(Collectors.groupingBy(Site::region, TreeMap::new, Collectors.toList()));
+        if (regions.size() != 2) {
+            return Placement.spread(List.of(), regions.getOrDefault(home, List.of()), 1);
+        }
+        List<Site> larger = Collections.max(
+                regions.values(),
+                Comparator.<List<Site>>comparingInt(List::size)
+                        .thenComparingLong(sites -> sites.stream()
+                                .map(Site::node)
+                                .filter(voting::contains)
+                                .count()));
+        return Placement.spread(List.of(), regions.getOrDefault(home, larger), MAX / 2 + 1);
     }
 }

@@ -234,7 +234,7 @@ final class ModelCluster {
                         0,
                         0));
             });
-            detector.poll(members, links);
+            detector.poll(members, voters(0), links);
             FailureDetector.View view = detector.view(links);
             alive = members.stream()
                     .filter(peer -> view.roundTripMicros().containsKey(peer.name()))

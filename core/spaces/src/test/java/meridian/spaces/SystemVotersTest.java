@@ -81,4 +81,15 @@ class SystemVotersTest {
         assertThat(new SystemVoters(sites, nodes(4), Set.of(node(4))).wanted(nodes(5), node(0), ""))
                 .isEqualTo(nodes(5));
     }
+
+    @Test
+    void of_two_regions_the_home_or_else_the_larger_one_has_the_majority() {
+        List<Site> sites = IntStream.range(0, 9)
+                .mapToObj(i -> new Site(node(i), i < 3 ? "eu" : "us", Site.NO_ZONE))
+                .toList();
+        SystemVoters rules = new SystemVoters(sites, nodes(9), Set.of());
+
+        assertThat(settle(rules, nodes(5), "")).filteredOn(nodes(3)::contains).hasSize(2);
+        assertThat(settle(rules, nodes(9), "eu")).containsAll(nodes(3));
+    }
 }

@@ -44,6 +44,8 @@ public final class EtcdErrors {
     public static final Status NOT_A_LEARNER = precondition("etcdserver: can only promote a learner member");
     public static final Status LEARNER_NOT_READY =
             precondition("etcdserver: can only promote a learner member which is in sync with leader");
+    public static final Status NO_VOTE_LEFT =
+            precondition("the member was not added as a learner, so the cluster decides whether it votes");
     public static final Status BAD_TRANSFEREE = precondition("etcdserver: bad leader transferee");
 
     static final Status USER_NAME_EMPTY = invalid("etcdserver: user name is empty");

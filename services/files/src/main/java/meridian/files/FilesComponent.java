@@ -1,5 +1,6 @@
 package meridian.files;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandEntry;
@@ -87,5 +88,10 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public List<CommandEntry> commands() {
         return List.of(FilesCommand.group());
+    }
+
+    @Override
+    public List<Path> privateFolders(FilesConfig config) {
+        return config.extraFolders();
     }
 }

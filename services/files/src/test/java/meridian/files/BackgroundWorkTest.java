@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
@@ -23,8 +25,11 @@ import meridian.files.meta.BucketExport;
 import meridian.files.meta.BucketImport;
 import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
+import meridian.files.meta.ObjectVersion;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.store.Operation;
+import meridian.store.Transaction;
 import org.junit.jupiter.api.Test;
 
 /** Checks what the background jobs achieve without a full check, and how much metadata they read for it. */
@@ -117,13 +122,7 @@ class BackgroundWorkTest extends WithFiles {
     @Test
     void usage_and_expiry_read_no_objects_until_they_are_due() {
         put(0, 150, 10);
-        files.objects()
-                .buckets()
-                .change(
-                        "box",
-                        bucket -> bucket.with(
-                                Bucket.LIFECYCLE,
-                                "<LifecycleConfiguration><Rule><Status>Enabled</Status><Expiration><Days>5</Days></Expiration></Rule></LifecycleConfiguration>"));
+        expireAfterFiveDays("first");
         afterDays(0);
         put(150, 300, 10);
         afterDays(0);
@@ -135,6 +134,63 @@ class BackgroundWorkTest extends WithFiles {
         assertThat(files.objects().buckets().get("box").usage()).isEqualTo(Bucket.Usage.NONE);
         assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
                 .containsExactly("b/box");
+    }
+
+    private void expireAfterFiveDays(String rule) {
+        files.objects()
+                .buckets()
+                .change(
+                        "box",
+                        bucket -> bucket.with(
+                                Bucket.LIFECYCLE,
+                                "<LifecycleConfiguration><Rule><ID>" + rule
+                                        + "</ID><Status>Enabled</Status><Expiration><Days>5</Days></Expiration></Rule></LifecycleConfiguration>"));
+    }
+
+    @Test
+    void objects_expire_if_rules_return_while_their_index_is_being_deleted() {
+        put(0, 3, 10);
+        expireAfterFiveDays("first");
+        afterDays(0);
+        files.store
+                .transact(Transaction.of(new Operation.Delete(KeyRange.prefix(Bytes.utf8("x/box/due/")), false)))
+                .join();
+
+        expireAfterFiveDays("second");
+        afterDays(0);
+        afterDays(7);
+
+        assertThat(files.objects().find(name(0), "")).isEmpty();
+    }
+
+    @Test
+    void many_copies_of_one_body_expire_in_one_pass() {
+        put(0, 1, 10);
+        IntStream.range(1, 200)
+                .forEach(i -> files.objects()
+                        .copy(name(0), "", name(i), ObjectVersion::labels, ObjectStore.Precondition.NONE));
+        expireAfterFiveDays("all");
+        // A slow commit makes the deletions overlap.
+        files.beforeCommit = transaction -> CompletableFuture.supplyAsync(
+                        () -> transaction, CompletableFuture.delayedExecutor(5, TimeUnit.MILLISECONDS))
+                .join();
+
+        assertThat(reads(() -> afterDays(7))).isLessThan(200 * 20);
+
+        assertThat(files.objects().meta().all(KeyRange.prefix(Bytes.utf8("m/"))))
+                .isEmpty();
+    }
+
+    @Test
+    void a_node_that_returns_is_told_of_the_objects_that_were_written_without_it() {
+        Machinery absent = files.nodes.get(2);
+        files.members.remove(absent.id);
+        put(0, 1, CHUNKED);
+        files.members.put(absent.id, "r2");
+
+        files.nodes.getFirst().pass(Duration.ZERO);
+
+        assertThat(files.objects().blobs().lagging()).containsExactly(absent.id);
     }
 
     /** Skips the sections that it has seen, as a backup's destination does. */

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -74,7 +75,8 @@ final class SimulatedNode implements CheckEnvironment {
 
     private void poll() {
         long now = ticker().nanos();
-        detector.poll(cluster.stream().map(SimulatedNode::self).collect(Collectors.toSet()), links());
+        Set<NodeId> members = cluster.stream().map(SimulatedNode::self).collect(Collectors.toSet());
+        detector.poll(members, members, links());
         cluster.stream().filter(other -> other != this).forEach(other -> {
             send(other, () -> other.pinged(id));
             call(other.id, RPC_TIMEOUT, peer -> CompletableFuture.completedFuture(peer.detector.view(peer.links())))

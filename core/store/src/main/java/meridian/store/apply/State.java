@@ -74,9 +74,11 @@ public record State(
         return written - reclaimed;
     }
 
-    public State at(Position position) { return with(position, catalogue); }
+    public State at(Position position) {
+        return with(position, catalogue);
+    }
 
-private State with(Position position, CatalogueRows rows) {
+    private State with(Position position, CatalogueRows rows) {
         return new State(
                 position,
                 revision,
@@ -90,13 +92,15 @@ private State with(Position position, CatalogueRows rows) {
                 quotaNode,
                 alarms,
                 unstarted,
-                featureLevel, rows);
+                featureLevel,
+                rows);
     }
 
     public static State read(Stored stored) {
 
         return stored.row(ColumnFamily.META, KEY)
-                .map(State::decode).map(state -> state.with(state.applied, CatalogueRows.read(stored)))
+                .map(State::decode)
+                .map(state -> state.with(state.applied, CatalogueRows.read(stored)))
                 .orElse(EMPTY);
     }
 
@@ -131,10 +135,8 @@ private State with(Position position, CatalogueRows rows) {
         return writer.toArray();
     }
 
-
-
     /** Returns the state without its catalogue. */
-static State decode(byte[] row) {
+    static State decode(byte[] row) {
         ByteReader reader = new ByteReader(row);
         int version = reader.u8();
         if (version != VERSION) {
@@ -153,6 +155,7 @@ static State decode(byte[] row) {
                 reader.text(),
                 reader.list(() -> StoreCodec.readAlarm(reader)),
                 ResultCodec.readUnstarted(reader),
-                reader.number(), CatalogueRows.EMPTY);
+                reader.number(),
+                CatalogueRows.EMPTY);
     }
 }

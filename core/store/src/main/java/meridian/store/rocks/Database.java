@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.base.Encryption;
@@ -259,9 +260,7 @@ public final class Database {
 
     /** Returns whether a read or a write has failed because RocksDB has met a corrupt file. */
     public static boolean isDueToDamage(UncheckedIOException failure) {
-        return failure.getCause() instanceof IOException cause
-                && cause.getCause() instanceof RocksDBException e
-                && isDamage(e);
+        return Objects.requireNonNull(failure.getCause()).getCause() instanceof RocksDBException e && isDamage(e);
     }
 
     static RuntimeException damageOr(String action, Path folder, RocksDBException e) {

@@ -78,6 +78,10 @@ final class Generation {
                     try (View lower = seed.parents().getFirst().view();
                             View upper = seed.parents().getLast().view()) {
                         applier.merge(seed.range(), lower, upper);
+                        // A very large value is written in steps.
+                        durability.entryWritten();
+                    } finally {
+                        durability.entryEnded();
                     }
                 } else {
                     applier.found(seed.range());

@@ -124,4 +124,13 @@ class MergeTest {
         shard.put("y", "1");
         return shard.delete("y");
     }
+
+    @Test
+    void a_value_that_is_written_in_steps_leaves_no_entry_unfinished() {
+        lower.put("a", "v".repeat(5 << 20));
+
+        try (MachineFixture child = merge("child")) {
+            assertThat(child.get("a").map(String::length)).contains(5 << 20);
+        }
+    }
 }

@@ -24,6 +24,7 @@ import meridian.component.BackupSource;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -155,7 +156,7 @@ public final class BackupWriter implements AutoCloseable {
         }
         listener.begin("the files of each " + kind);
         AtomicLong progress = new AtomicLong();
-        AtomicReference<RuntimeException> failure = new AtomicReference<>();
+        AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
         Consumer<BackupSource.Part> step = part -> {
             try {
                 if (!has(part)) {

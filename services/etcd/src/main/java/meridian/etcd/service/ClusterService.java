@@ -85,6 +85,9 @@ public record ClusterService(Identity identity, int portShift) {
         if (!member.learner()) {
             throw EtcdErrors.because(EtcdErrors.NOT_A_LEARNER);
         }
+        if (!members.unstarted().contains(new UnstartedMember(peer, true))) {
+            throw EtcdErrors.because(EtcdErrors.NO_VOTE_LEFT);
+        }
         return context.store()
                 .promoteMember(member.node())
                 .thenApply(outcome -> MemberPromoteResponse.newBuilder()

@@ -32,6 +32,10 @@ import meridian.store.Transaction;
 public record BucketMaintenance(ObjectStore objects) {
     private static final int EVENTS_AT_ONCE = 100;
 
+    /** Copies of one body are deleted in turn, since their transactions would conflict on its reference count. */
+    private static final List<Object> BODY_LOCKS =
+            Stream.generate(Object::new).limit(1024).toList();
+
     public void expireAndCount(Instant now) {
         objects.meta().catchUp();
         new Queues(objects.meta()).applyUsage();
@@ -103,17 +107,20 @@ public record BucketMaintenance(ObjectStore objects) {
 
     /** Only if neither the rules nor the key have changed since they were read. */
     private void expire(Bucket bucket, ObjectName name, String id, ObjectVersion version, ObjectVersion newest) {
-        unlessOvertaken(() -> objects.delete(
-                name,
-                id,
-                there -> S3Error.PreconditionFailed.unless(
-                        there.equals(Optional.of(version))
-                                && objects.find(name, "").equals(Optional.of(newest))
-                                && objects.buckets()
-                                        .get(bucket.name())
-                                        .settings()
-                                        .equals(bucket.settings()),
-                        "It has changed.")));
+        int hash = version.isMarker() ? name.hashCode() : version.body().hashCode();
+        synchronized (BODY_LOCKS.get(Math.floorMod(hash, BODY_LOCKS.size()))) {
+            unlessOvertaken(() -> objects.delete(
+                    name,
+                    id,
+                    there -> S3Error.PreconditionFailed.unless(
+                            there.equals(Optional.of(version))
+                                    && objects.find(name, "").equals(Optional.of(newest))
+                                    && objects.buckets()
+                                            .get(bucket.name())
+                                            .settings()
+                                            .equals(bucket.settings()),
+                            "It has changed.")));
+        }
     }
 
     private static void unlessOvertaken(Runnable change) {

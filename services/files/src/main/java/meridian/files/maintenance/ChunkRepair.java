@@ -173,7 +173,9 @@ public final class ChunkRepair {
         if (nodes.equals(scanned.blob().nodes())) {
             if (nodes.contains(self) && planner.lacksReplicas(scanned.blob())) {
                 // The row may have been committed after the survey of those nodes.
-                meta.update(txn -> Queues.announce(txn, id, planner.replacements(scanned.blob(), scanned.home())));
+                List<NodeId> replacements = planner.replacements(scanned.blob(), scanned.home());
+                meta.update(txn -> Queues.announce(txn, id, replacements));
+                objects.blobs().lagging().addAll(replacements);
             }
             return Optional.of(scanned.blob());
         }

@@ -19,6 +19,10 @@ final class CommitBatch {
     private static final int CONDITIONS_MAX = 104;
 
     private static final int NESTED_STEPS = 24;
+
+    /** The store keeps only a small result for a commit that is resent after a change of the leader. */
+    private static final int WRITES_MAX = 256;
+
     private static final int STEPS_MAX = 1000;
     private static final int BYTES_MAX = 512 << 10;
 
@@ -50,6 +54,7 @@ final class CommitBatch {
 
     boolean hasRoomFor(Transaction next) {
         return conditions.size() + next.comparisons().size() <= CONDITIONS_MAX
+                && written.size() < WRITES_MAX
                 && steps.size() < STEPS_MAX
                 && bytes < BYTES_MAX;
     }

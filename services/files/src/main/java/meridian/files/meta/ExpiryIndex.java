@@ -82,7 +82,8 @@ public record ExpiryIndex(MetaStore meta, String bucket) {
         meta.update(txn -> {
             Optional<Bytes> before = txn.get(pointer).map(KeyValue::value);
             visited.ifPresent(row -> deleteIfUnchanged(txn, row));
-            if (before.equals(next)) {
+            // The entry is missing if the rules have returned while the index was being cleared.
+            if (before.equals(next) && (next.isEmpty() || txn.get(next.get()).isPresent())) {
                 return;
             }
             // A concurrent visit may have seen a newer version. So the previous entry of a key that exists stays until

@@ -1,12 +1,17 @@
 package meridian.files.meta;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.files.chunk.Uid;
 import meridian.server.Tasks;
+import meridian.store.Comparison;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.Transaction;
@@ -73,14 +78,38 @@ final class GroupCommit {
         transact(store, due.batch.merge(ids.get())).whenComplete((reply, failure) -> {
             if (failure != null) {
                 due.requests.forEach(each -> each.reply.completeExceptionally(failure));
-            } else if (reply instanceof Reply.Unknown<?>
-                    || (reply instanceof Reply.Done<Store.TransactionResult> done
-                            && done.value().succeeded())) {
+            } else if (reply instanceof Reply.Unknown<?> || (reply instanceof Reply.Done<?> && !isConflict(reply))) {
                 due.requests.forEach(each -> each.reply.complete(reply));
             } else {
-                Tasks.run(() -> due.requests.forEach(each -> sendAlone(store, each)));
+                Tasks.run(() -> separate(store, due.requests, reply));
             }
         });
+    }
+
+    /** Usually a row has changed that many have read, such as their bucket's. One read then fails them all, without a commit for each. */
+    private void separate(Store store, List<Request> requests, Reply<Store.TransactionResult> reply) {
+        Set<Comparison> seen = new HashSet<>();
+        Set<Comparison> stale = requests.stream()
+                .flatMap(each -> each.transaction.comparisons().stream().distinct())
+                .filter(condition -> isConflict(reply) && !seen.add(condition))
+                .distinct()
+                .filter(shared -> transact(store, new Transaction(List.of(shared), List.of(), List.of()))
+                        .thenApply(GroupCommit::isConflict)
+                        .exceptionally(_ -> false)
+                        .join())
+                .collect(Collectors.toSet());
+        for (Request each : requests) {
+            if (Collections.disjoint(stale, each.transaction.comparisons())) {
+                sendAlone(store, each);
+            } else {
+                each.reply.complete(reply);
+            }
+        }
+    }
+
+    private static boolean isConflict(Reply<Store.TransactionResult> reply) {
+        return reply instanceof Reply.Done<Store.TransactionResult> done
+                && !done.value().succeeded();
     }
 
     private void sendAlone(Store store, Request request) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -119,18 +120,19 @@ public record Queues(MetaStore meta) {
     /** Adds each queued change of usage to its bucket's row, exactly once. */
     public void applyUsage() {
         meta.names(USAGE).forEach(bucket -> {
-            int page = 1;
-            while (applyUsage(bucket, page % PAGES_PER_UPDATE == 0)) {
-                page++;
+            // Each page continues after the previous one, because a scan has to skip the rows that were deleted.
+            Optional<KeyRange> rest = Optional.of(usage(bucket));
+            for (int page = 1; rest.isPresent(); page++) {
+                rest = applyUsage(bucket, rest.get(), page % PAGES_PER_UPDATE == 0);
             }
         });
     }
 
     /** A write of the bucket's row makes the uploads in flight repeat their commit, so most pages are only replaced by their sum. */
-    private boolean applyUsage(String name, boolean update) {
+    private Optional<KeyRange> applyUsage(String name, KeyRange rest, boolean update) {
         meta.catchUp();
         return meta.transact(txn -> {
-            List<KeyValue> rows = meta.scan(usage(name), PAGE);
+            List<KeyValue> rows = meta.scan(rest, PAGE);
             rows.forEach(row -> txn.delete(txn.unchanged(row).key()));
             Bucket.Usage sum = entries(rows, in -> new Bucket.Usage(in.u64(), in.u64())).stream()
                     .reduce(Bucket.Usage.NONE, Bucket.Usage::plus);
@@ -143,7 +145,9 @@ public record Queues(MetaStore meta) {
                                 Tables.bucket(name),
                                 bucket.with(bucket.usage().plus(sum)).encode()));
             }
-            return rows.size() == PAGE;
+            return Optional.of(rows)
+                    .filter(page -> page.size() == PAGE)
+                    .map(page -> new KeyRange(page.getLast().key().successor(), rest.end()));
         });
     }
 

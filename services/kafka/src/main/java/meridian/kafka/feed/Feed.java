@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.base.Timestamp;
 import meridian.server.Tasks;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.FeedStore.Change;
@@ -47,6 +48,9 @@ final class Feed implements AutoCloseable {
     private static final String VALUE_DROPPED = "The message is too large for this topic too, and was dropped.";
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
+    /** A quiet feed stores its position after so many revisions, which are a minute, so that a compaction does not pass it. */
+    private static final long QUIET_REVISIONS = Timestamp.of(60_000, 0).bits();
+
     private final Source source;
     private final FeedStore store;
     private final Map<String, Object> connection;
@@ -56,6 +60,9 @@ final class Feed implements AutoCloseable {
 
     /** Why a topic refused the message of a change. The changes here have no values. */
     private final Map<Change, String> rejected = new ConcurrentHashMap<>();
+
+    /** The position that this sender has last stored. */
+    private long committed;
 
     private Feed(Source source, FeedStore store, Map<String, Object> connection) {
         this.source = source;
@@ -147,7 +154,8 @@ final class Feed implements AutoCloseable {
                 LOG.warn(
                         "Changes for feed {} were compacted before they were sent; sending the current keys",
                         source.name());
-            } else if (!page.changes().isEmpty()) {
+            } else if (!page.changes().isEmpty()
+                    || (!source.isConsumed() && page.revision() - committed > QUIET_REVISIONS)) {
                 send(admin, producer, page, reached);
             }
             reached = page.isNextLarge() ? sendRevision(admin, producer, page.revision() + 1) : page.revision();
@@ -268,6 +276,7 @@ final class Feed implements AutoCloseable {
                 Map.of(progress(), new OffsetAndMetadata(revision)),
                 new ConsumerGroupMetadata(Feeds.GROUP_PREFIX + source.name()));
         producer.commitTransaction();
+        committed = revision;
         rejected.keySet().removeIf(change -> change.revision() <= revision);
     }
 

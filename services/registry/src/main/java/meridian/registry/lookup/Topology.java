@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.raft.Member;
 import meridian.registry.catalog.NodeRef;
 import meridian.store.Store;
 
@@ -27,13 +29,17 @@ public final class Topology {
 
     /** @param regions for each region, all regions by their distance from it */
     private record Sample(
-            List<ClusterMember> members, Map<String, List<String>> regions, boolean hasLeader, long leaderContact) {}
+            List<ClusterMember> members,
+            Map<String, List<String>> regions,
+            boolean hasMajority,
+            boolean hasLeader,
+            long leaderContact) {}
 
     public Topology(Cluster cluster, Store store, Ticker ticker) {
         this.cluster = cluster;
         this.store = store;
         this.ticker = ticker;
-        this.sample = new Sample(List.of(), Map.of(), false, ticker.nanos());
+        this.sample = new Sample(List.of(), Map.of(), false, false, ticker.nanos());
     }
 
     public synchronized void refresh() {
@@ -52,12 +58,18 @@ public final class Topology {
                                 .thenComparing(Map.Entry.comparingByKey()))
                         .map(Map.Entry::getKey)
                         .toList()));
-        boolean hasLeader = hasMajority(members)
+        Set<NodeId> voters = Member.voters(store.group().members());
+        boolean hasMajority = members.stream()
+                        .filter(member -> member.isAlive() && voters.contains(member.node()))
+                        .count()
+                > voters.size() / 2;
+        boolean hasLeader = hasMajority
                 && store.group()
                         .leader()
                         .filter(cluster.nodes(ClusterMember::isAlive)::contains)
                         .isPresent();
-        sample = new Sample(members, regions, hasLeader, hasLeader ? ticker.nanos() : sample.leaderContact);
+        sample =
+                new Sample(members, regions, hasMajority, hasLeader, hasLeader ? ticker.nanos() : sample.leaderContact);
     }
 
     private Duration shortest(List<NodeId> from, List<NodeId> to) {
@@ -65,10 +77,6 @@ public final class Topology {
                 .flatMap(one -> to.stream().flatMap(other -> cluster.roundTrip(one, other).stream()))
                 .min(Comparator.naturalOrder())
                 .orElse(UNKNOWN);
-    }
-
-    private static boolean hasMajority(List<ClusterMember> members) {
-        return members.stream().filter(ClusterMember::isAlive).count() > members.size() / 2;
     }
 
     public NodeRef self() {
@@ -81,7 +89,7 @@ public final class Topology {
 
     /** Whether this node reaches no majority. */
     public boolean isCutOff() {
-        return !hasMajority(sample.members);
+        return !sample.hasMajority;
     }
 
     /** Whether this node may be missing writes. */

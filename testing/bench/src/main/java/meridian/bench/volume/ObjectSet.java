@@ -71,14 +71,14 @@ record ObjectSet(Workers workers) implements DataSet {
                 CLIENTS_PER_NODE,
                 from,
                 to,
-                (s3, number) -> s3.send("PUT", name(number), Map.of(), content(number)));
+                (s3, number) -> s3.send("PUT", name(number), "", content(number)));
     }
 
     @Override
     public void verify(VolumeCluster cluster, long count) {
         S3Client last = cluster.s3().getLast();
         run(cluster, List.of(last), CLIENTS_PER_NODE, 0, count, (s3, number) -> {
-            if (!Arrays.equals(s3.send("GET", name(number), Map.of(), S3Client.NO_BODY), content(number))) {
+            if (!Arrays.equals(s3.send("GET", name(number), "", S3Client.NO_BODY), content(number))) {
                 throw new BenchFailure(name(number) + " differs from what was written.");
             }
         });
@@ -95,9 +95,9 @@ record ObjectSet(Workers workers) implements DataSet {
             LongStream.range(batch * DELETES, Math.min(count, (batch + 1) * DELETES))
                     .forEach(number ->
                             request.child("Object").add("Key", name(number).key()));
-            List<Xml> errors = Xml.parse(Bytes.wrap(s3.send(
-                                    "POST", new ObjectName(BUCKET, ""), Map.of("delete", ""), request.document()))
-                            .toUtf8())
+            List<Xml> errors = Xml.parse(
+                            Bytes.wrap(s3.send("POST", new ObjectName(BUCKET, ""), "?delete", request.document()))
+                                    .toUtf8())
                     .all("Error");
             if (!errors.isEmpty()) {
                 throw new IOException(errors.getFirst().text("Message"));

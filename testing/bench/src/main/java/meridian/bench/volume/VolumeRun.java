@@ -60,14 +60,11 @@ final class VolumeRun {
 
     void run(Path work, Cleanup cleanup) {
         Path backups = work.resolve("backups");
-        Path settings = Folders.write(work.resolve("settings.yaml"), """
-                backup: {to: {url: "%s"}, every: 0s, rate: 1GiB}
-                files: {upkeep: 30s, garbage-grace: 30s}
-                spaces: {history: 1m}
-                """.formatted(backups));
-        withCluster(work.resolve("loaded"), settings, cleanup, this::loadAndMeasure);
+        // A comparison of replicas runs a fiftieth of the time, but then for minutes, which would distort a short
+        // measurement.
+        withCluster(work.resolve("loaded"), settings(backups, "0s"), cleanup, this::loadAndMeasure);
         Folders.delete(work.resolve("loaded"));
-        withCluster(work.resolve("restored"), settings, cleanup, cluster -> {
+        withCluster(work.resolve("restored"), settings(backups, "5m"), cleanup, cluster -> {
             phase(cluster, "restore into a new cluster", () -> cluster.restore(backups));
             repair(cluster);
             delete(cluster);
@@ -77,6 +74,14 @@ final class VolumeRun {
                     "A node grew by " + (backupSpace >> 20) + " MiB during a backup; the limit is 1 GiB.");
         }
         out.println("No node exited, the data was equal, and the disk space returned.");
+    }
+
+    private static Path settings(Path backups, String verifyEvery) {
+        return Folders.write(backups.resolveSibling("settings.yaml"), """
+                backup: {to: {url: "%s"}, every: 0s, rate: 1GiB}
+                files: {upkeep: 30s, garbage-grace: 30s}
+                spaces: {history: 1m, verify-every: %s}
+                """.formatted(backups, verifyEvery));
     }
 
     private void withCluster(Path data, Path settings, Cleanup cleanup, Consumer<VolumeCluster> work) {
@@ -120,12 +125,7 @@ final class VolumeRun {
             }
         }
         cluster.awaitHealthy();
-        if (batches > 0) {
-            costs.put(
-                    "longest write during a split, s",
-                    keys.probe(
-                            cluster, () -> phase(cluster, "split", () -> cluster.run("space", "split", KeySet.SPACE))));
-        }
+
         backUp(cluster, "backup");
         parts.forEach(part -> part.data.load(cluster, 0, Math.min(part.changed, tenths(part, 1))));
         costs.put("incremental backup, s", backUp(cluster, "incremental backup"));
@@ -142,6 +142,13 @@ final class VolumeRun {
         }
         cluster.stopLast();
         costs.put("restart of a node, s", phase(cluster, "restart a node", cluster::up));
+        // This comes last, because the new shards then rewrite their files, which takes CPU and disk space.
+        if (batches > 0) {
+            costs.put(
+                    "longest write during a split, s",
+                    keys.probe(
+                            cluster, () -> phase(cluster, "split", () -> cluster.run("space", "split", KeySet.SPACE))));
+        }
         costs.forEach((name, value) -> out.printf(Locale.ROOT, "    %s: %.2f%n", name, value));
         return costs;
     }

@@ -17,7 +17,7 @@ import meridian.spaces.SpaceStatus;
 import meridian.testkit.Await;
 import meridian.testkit.SeededRandomness;
 
-/** The workloads of transactions and watches in a sharded space, whose shards split between their keys and move meanwhile. */
+/** The workloads of transactions and watches in a sharded space, whose shards split between their keys, merge and move meanwhile. */
 final class ShardsWorkload implements Workload {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
     private static final Duration INTERVAL = Duration.ofSeconds(3);
@@ -94,6 +94,9 @@ final class ShardsWorkload implements Workload {
                 shards(node);
                 if (random.chance(0.4)) {
                     SpaceKind.SPLIT.send(node.api(), new SpaceKind.Split(space, random.pick(keys)), TIMEOUT);
+                } else if (random.chance(0.3)) {
+                    // The halves of a split at the median are merged again, since they are small.
+                    SpaceKind.SPLIT.send(node.api(), new SpaceKind.Split(space, null), TIMEOUT);
                 } else {
                     String key = random.pick(keys);
                     SpaceKind.MOVE.send(node.api(), new SpaceKind.Move(space, random.pick(REGIONS), key), TIMEOUT);
@@ -134,6 +137,7 @@ final class ShardsWorkload implements Workload {
                 SETTLED_MAX,
                 () -> shards(first).stream()
                         .allMatch(shard -> shard.transactions() == 0
+                                && !shard.activity().contains("merging")
                                 && !shard.splitting()
                                 && !shard.group().leader().isEmpty()));
         try (StoreClient client = new StoreClient(endpoints.getFirst())) {

@@ -73,7 +73,7 @@ public enum WorkloadKind {
                     BULLMQ_EVERYSEC -> "{}";
             case SQL, SQL_ASYNC -> "postgres: {failover-timeout: 1s, failback-after: 20s}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
-            case MOVES, SHARDS -> "spaces: {replace-after: 2s}";
+            case MOVES, SHARDS -> "spaces: {replace-after: 2s, merge-after: 2s}";
             case CDN -> "edge: {key: " + CdnWorkload.CONFIG_KEY + "}";
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
             case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
