@@ -84,7 +84,13 @@ final class RocksSettings implements AutoCloseable {
 
     private ColumnFamilyOptions family(ColumnFamily family, StorageConfig config) {
         ColumnFamilyOptions options = new ColumnFamilyOptions()
-                .setTableFormatConfig(family == ColumnFamily.LATEST ? pointTable() : table())
+                .setTableFormatConfig(
+                        switch (family) {
+                            case LATEST -> pointTable();
+                            // A compaction looks up the size of each version that it removes.
+                            case HISTORY -> table().setFilterPolicy(bloom);
+                            case META, CHANGES, LEASES, SESSIONS, ACCESS -> table();
+                        })
                 // The limit across all families applies; this one only must not be lower.
                 .setWriteBufferSize(Math.min(config.writeBufferBytes(), BUFFER_BYTES_MAX))
                 .setMaxWriteBufferNumber(4)

@@ -50,7 +50,7 @@ public record StorageConfig(
                 fields.value(
                         "background-jobs",
                         Kinds.COUNT,
-                        "2",
+                        "3",
                         "Background threads that flush and merge the store's files."));
     }
 

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,6 +41,11 @@ final class HistoryCompactor implements AutoCloseable {
 
     /** This row has the size of what was removed since the files were last rewritten. */
     private static final byte[] REMOVED_KEY = {'g'};
+
+    /** One replica at a time rewrites its files, so that a thread stays free for the merges that writes wait for. */
+    private static final Semaphore REWRITING = new Semaphore(1);
+
+    private static final long REWRITE_POLL_MILLIS = 100;
 
     private final Database database;
     private final ExecutorService sweeper = OnDemandThread.named("store-sweeper");
@@ -94,13 +100,24 @@ final class HistoryCompactor implements AutoCloseable {
     }
 
     /** RocksDB by itself drops deleted rows only when later writes make it merge their files. */
-    private void rewriteIfWorthwhile(Stored stored) {
+    private void rewriteIfWorthwhile(Stored stored) throws InterruptedException {
         long removed = removedBytes(stored);
-        if (removed > Math.max(REWRITE_BYTES_MIN, database.tableBytes() / REWRITE_FRACTION)) {
-            database.compactFiles();
-            if (closed.getCount() > 0) {
-                write(stored, database.batch(0), -removed);
+        if (removed <= Math.max(REWRITE_BYTES_MIN, database.tableBytes() / REWRITE_FRACTION)) {
+            return;
+        }
+        while (!REWRITING.tryAcquire(REWRITE_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+            // A sweep that is queued tries again at its end.
+            if (closed.getCount() == 0 || queued.get()) {
+                return;
             }
+        }
+        try {
+            database.compactFiles();
+        } finally {
+            REWRITING.release();
+        }
+        if (closed.getCount() > 0) {
+            write(stored, database.batch(0), -removed);
         }
     }
 
