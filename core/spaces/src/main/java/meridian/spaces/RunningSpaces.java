@@ -404,7 +404,12 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {
-        handovers(member).forEach(Handover::requirePossible);
+        try {
+            handovers(member).forEach(Handover::requirePossible);
+        } catch (Refusal _) {
+            // A voter may have missed one survey because of a pause. That must not end a removal.
+            handovers(member).forEach(Handover::requirePossible);
+        }
     }
 
     /** The member itself may have left a space already. */
