@@ -73,14 +73,14 @@ final class Reports {
 
     private record Version(long number, NodeState state) {}
 
-    /** What this node has sent to another one. */
+    /** Tracks the version that a peer has acknowledged, and when its next update is due. */
     private static final class Receiver {
         private Version acknowledged = NOTHING;
         private boolean inFlight;
         private long dueAt;
     }
 
-    /** What this node has received from another one. */
+    /** Holds the state of a peer, as assembled from its updates. */
     private static final class Sender {
         private final Map<Integer, NodeState.Progress> groups = new HashMap<>();
         private DiskUsage disk = DiskUsage.UNKNOWN;
