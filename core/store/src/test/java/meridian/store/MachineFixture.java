@@ -38,6 +38,13 @@ public final class MachineFixture implements AutoCloseable {
         this.machine = StoreMachine.open(folder, storage, Machine.disk());
     }
 
+    /** Creates the first state of a shard, and opens it. */
+    public static MachineFixture shard(Path folder, KeyRange range, List<StoreMachine> parents) {
+        StoreMachine.found(folder, SMALL, Machine.disk(), new StoreMachine.Seed(range, parents))
+                .close();
+        return new MachineFixture(folder);
+    }
+
     public StoreMachine machine() {
         return machine;
     }

@@ -55,16 +55,6 @@ class LargeStateTest {
                 .forEach(puts -> value(store.transact(new Transaction(List.of(), puts, List.of()))));
     }
 
-    private MachineFixture found(String name, KeyRange range, List<StoreMachine> parents) {
-        StoreMachine.found(
-                        folder.resolve(name),
-                        MachineFixture.SMALL,
-                        Machine.disk(),
-                        new StoreMachine.Seed(range, parents))
-                .close();
-        return new MachineFixture(folder.resolve(name));
-    }
-
     private static void awaitDisk(MachineFixture store, Predicate<Long> bytes) {
         await("the size on disk", () -> store.machine().sizes().onDisk(), bytes);
     }
@@ -86,13 +76,14 @@ class LargeStateTest {
 
     @Test
     void a_child_keeps_exactly_its_keys_among_long_runs_of_others() {
-        try (MachineFixture parent = found("parent", KeyRange.ALL, List.of())) {
+        try (MachineFixture parent = MachineFixture.shard(folder.resolve("parent"), KeyRange.ALL, List.of())) {
             fill(parent, 4);
             fill(parent, 4);
             parent.apply(new StoreCommand.Shard(new ShardCommand.Seal()));
             KeyRange range = new KeyRange(bytes("001000"), bytes("001500"));
 
-            try (MachineFixture child = found("child", range, List.of(parent.machine()))) {
+            try (MachineFixture child =
+                    MachineFixture.shard(folder.resolve("child"), range, List.of(parent.machine()))) {
                 awaitDisk(child, bytes -> bytes < 2 * MIB);
 
                 assertThat(value(child.read(RangeQuery.of(KeyRange.ALL))))

@@ -11,7 +11,6 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.base.Machine;
 import meridian.store.MachineFixture;
 import meridian.store.RangeQuery;
 import meridian.store.WatchEvent;
@@ -37,8 +36,8 @@ class MergeTest {
 
     @BeforeEach
     void open() {
-        lower = found("lower", new KeyRange(Bytes.EMPTY, bytes("m")), List.of());
-        upper = found("upper", KeyRange.from(bytes("m")), List.of());
+        lower = MachineFixture.shard(folder.resolve("lower"), new KeyRange(Bytes.EMPTY, bytes("m")), List.of());
+        upper = MachineFixture.shard(folder.resolve("upper"), KeyRange.from(bytes("m")), List.of());
     }
 
     @AfterEach
@@ -47,19 +46,9 @@ class MergeTest {
         upper.close();
     }
 
-    private MachineFixture found(String name, KeyRange range, List<StoreMachine> parents) {
-        StoreMachine.found(
-                        folder.resolve(name),
-                        MachineFixture.SMALL,
-                        Machine.disk(),
-                        new StoreMachine.Seed(range, parents))
-                .close();
-        return new MachineFixture(folder.resolve(name));
-    }
-
     private MachineFixture merge(String name) {
         Stream.of(lower, upper).forEach(shard -> shard.apply(new StoreCommand.Shard(new ShardCommand.Seal())));
-        return found(name, KeyRange.ALL, List.of(lower.machine(), upper.machine()));
+        return MachineFixture.shard(folder.resolve(name), KeyRange.ALL, List.of(lower.machine(), upper.machine()));
     }
 
     private static List<WatchEvent> events(MachineFixture shard, long from) {
@@ -97,7 +86,8 @@ class MergeTest {
 
     @Test
     void it_is_the_same_whether_or_not_a_parent_has_removed_its_compacted_rows() {
-        try (MachineFixture removed = found("removed", KeyRange.from(bytes("m")), List.of())) {
+        try (MachineFixture removed =
+                MachineFixture.shard(folder.resolve("removed"), KeyRange.from(bytes("m")), List.of())) {
             long deleted = writeHistory(upper);
             writeHistory(removed);
             lower.apply(new StoreCommand.Shard(new ShardCommand.Tick(deleted)));
@@ -106,7 +96,8 @@ class MergeTest {
             removed.apply(new StoreCommand.Shard(new ShardCommand.Seal()));
 
             try (MachineFixture one = merge("one");
-                    MachineFixture other = found("other", KeyRange.ALL, List.of(lower.machine(), removed.machine()));
+                    MachineFixture other = MachineFixture.shard(
+                            folder.resolve("other"), KeyRange.ALL, List.of(lower.machine(), removed.machine()));
                     View view = one.machine().view();
                     View otherView = other.machine().view()) {
                 assertThat(view.state()).isEqualTo(otherView.state());

@@ -57,22 +57,12 @@ class ShardMachineTest {
 
     @BeforeEach
     void open() {
-        shard = found("parent", KeyRange.ALL, List.of());
+        shard = MachineFixture.shard(folder.resolve("parent"), KeyRange.ALL, List.of());
     }
 
     @AfterEach
     void close() {
         shard.close();
-    }
-
-    private MachineFixture found(String name, KeyRange range, List<StoreMachine> parents) {
-        StoreMachine.found(
-                        folder.resolve(name),
-                        MachineFixture.SMALL,
-                        Machine.disk(),
-                        new StoreMachine.Seed(range, parents))
-                .close();
-        return new MachineFixture(folder.resolve(name));
     }
 
     private <T> Reply<T> run(ShardCommand<T> command) {
@@ -189,7 +179,7 @@ class ShardMachineTest {
         value(run(new ShardCommand.Tick(1L << 60)));
         value(run(new ShardCommand.Seal()));
         KeyRange range = KeyRange.from(bytes("b"));
-        try (MachineFixture early = found("early", range, List.of(shard.machine()))) {
+        try (MachineFixture early = MachineFixture.shard(folder.resolve("early"), range, List.of(shard.machine()))) {
             value(run(new ShardCommand.Forget(id(1))));
             Stream.of(
                             new StoreCommand.OpenSession(1),
@@ -197,7 +187,7 @@ class ShardMachineTest {
                             new StoreCommand.Shard(new ShardCommand.Tick(1L << 61)),
                             new StoreCommand.AddMember(new UnstartedMember(new Address("host", 1), true)))
                     .forEach(shard::apply);
-            try (MachineFixture late = found("late", range, List.of(shard.machine()));
+            try (MachineFixture late = MachineFixture.shard(folder.resolve("late"), range, List.of(shard.machine()));
                     View one = early.machine().view();
                     View other = late.machine().view()) {
                 assertThat(List.of(one.state(), one.shard())).isEqualTo(List.of(other.state(), other.shard()));
@@ -213,7 +203,8 @@ class ShardMachineTest {
         value(run(new ShardCommand.Seal()));
         long each = State.sizeOf(bytes("z"), bytes("v"));
 
-        try (MachineFixture child = found("child", KeyRange.from(bytes("m")), List.of(shard.machine()))) {
+        try (MachineFixture child =
+                MachineFixture.shard(folder.resolve("child"), KeyRange.from(bytes("m")), List.of(shard.machine()))) {
             awaitSize(child, 2 * each);
 
             value(child.number(new StoreCommand.Compact(child.put("y", "v"))));
