@@ -1,6 +1,8 @@
 package meridian.store.state;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -8,6 +10,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -159,13 +162,17 @@ final class HistoryCompactor implements AutoCloseable {
     private byte[] step(Stored stored, byte[] from, byte[] end, boolean retained) {
         BatchBuilder batch = database.batch(0);
         byte[] next;
-        long freed = 0;
+        List<Superseded> superseded = new ArrayList<>();
+
         long deletions = 0;
         try (Scan scan = stored.sweep(ColumnFamily.CHANGES, from, end)) {
             for (int count = 0; scan.isValid() && count < STEP_CHANGES; scan.next(), count++) {
                 byte[] rowKey = scan.key();
                 Rows.Change change = Rows.change(rowKey, scan.value());
-                freed += change.hasPrevious() ? removePrevious(stored, batch, change) : 0;
+                if (change.hasPrevious()) {
+                    superseded.add(new Superseded(
+                            change.keyValue().key(), change.previousRevision(), change.previousSequence()));
+                }
                 // A put is kept until a later change supersedes it; a deletion has nothing to keep.
                 if (change.kind() == WatchEvent.Kind.DELETE && !retained) {
                     batch.delete(ColumnFamily.CHANGES, rowKey);
@@ -174,6 +181,11 @@ final class HistoryCompactor implements AutoCloseable {
             }
             next = scan.isValid() ? scan.key() : end;
         }
+        boolean sorted = superseded.size() == STEP_CHANGES
+                && IntStream.range(1, STEP_CHANGES)
+                        .allMatch(i -> superseded.get(i - 1).key.compareTo(superseded.get(i).key) < 0);
+        long freed = sorted ? sizeOfSorted(stored, superseded) : sizeOf(stored, superseded);
+        superseded.forEach(each -> each.delete(batch));
         if (shard.isPresent()) {
             ShardSweep.read(stored, shard.get()).freeing(freed).write(batch);
         }
@@ -184,16 +196,47 @@ final class HistoryCompactor implements AutoCloseable {
         return next;
     }
 
-    /** Returns the size of the superseded version, or 0 if it was removed before. */
-    private static long removePrevious(Stored stored, BatchBuilder batch, Rows.Change change) {
-        Bytes key = change.keyValue().key();
-        byte[] historyKey = Rows.historyKey(key, change.previousRevision());
-        Optional<byte[]> row = stored.row(ColumnFamily.HISTORY, historyKey);
-        batch.delete(ColumnFamily.HISTORY, historyKey);
-        batch.delete(ColumnFamily.CHANGES, Rows.changeKey(change.previousRevision(), change.previousSequence()));
-        return row.map(found -> State.sizeOf(
-                        Rows.history(key, change.previousRevision(), found).version()))
-                .orElse(0L);
+    private record Superseded(Bytes key, long revision, int sequence) {
+        byte[] historyKey() {
+            return Rows.historyKey(key, revision);
+        }
+
+        long size(byte[] historyRow) {
+            return State.sizeOf(Rows.history(key, revision, historyRow).version());
+        }
+
+        void delete(BatchBuilder batch) {
+            batch.delete(ColumnFamily.HISTORY, historyKey());
+            batch.delete(ColumnFamily.CHANGES, Rows.changeKey(revision, sequence));
+        }
+    }
+
+    /** Returns the size of those versions that have not been removed before. */
+    private static long sizeOf(Stored stored, List<Superseded> versions) {
+        return versions.stream()
+                .mapToLong(each -> stored.row(ColumnFamily.HISTORY, each.historyKey())
+                        .map(each::size)
+                        .orElse(0L))
+                .sum();
+    }
+
+    /** Returns the same as {@link #sizeOf} with a scan instead of lookups. The versions are in key order, as after a range deletion. */
+    private static long sizeOfSorted(Stored stored, List<Superseded> versions) {
+        long size = 0;
+        byte[] end = Bytes.wrap(versions.getLast().historyKey()).successor().array();
+        try (Scan scan = stored.sweep(ColumnFamily.HISTORY, versions.getFirst().historyKey(), end)) {
+            for (Superseded each : versions) {
+                byte[] key = each.historyKey();
+                if (scan.isValid() && Arrays.compareUnsigned(scan.key(), key) < 0) {
+                    scan.seek(key);
+                }
+                if (scan.isValid() && Arrays.equals(scan.key(), key)) {
+                    size += each.size(scan.value());
+                    scan.next();
+                }
+            }
+        }
+        return size;
     }
 
     @Override

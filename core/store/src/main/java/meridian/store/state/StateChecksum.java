@@ -17,6 +17,7 @@ import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
+import meridian.store.rocks.ValueReader;
 import meridian.store.rocks.Version;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ public record StateChecksum(String value, long bytes) {
     static StateChecksum of(Stored stored, State state, KeyRange keys, long bytesPerSecond) {
         Hasher hasher =
                 new Hasher(stored, bytesPerSecond / Duration.ofSeconds(1).dividedBy(PAUSE));
-        try {
+        try (ValueReader values = new ValueReader(stored)) {
             hasher.add(new ByteWriter(ROW_BYTES)
                     .varint(state.revision())
                     .varint(state.compacted())
@@ -58,14 +59,14 @@ public record StateChecksum(String value, long bytes) {
             }
             hasher.forEachRow(ColumnFamily.LATEST, (key, row) -> {
                 if (keys.contains(Bytes.wrap(key))) {
-                    hasher.add(key, row, Rows.latest(Bytes.wrap(key), row));
+                    hasher.add(key, row, values.whole(Rows.latest(Bytes.wrap(key), row)));
                 }
             });
             hasher.forEachRow(ColumnFamily.HISTORY, (key, row) -> {
                 Version.Ended ended = Rows.history(Rows.historyUserKey(key), Rows.historyRevision(key), row);
                 if (ended.superseded() > state.compacted()
                         && keys.contains(ended.version().keyValue().key())) {
-                    hasher.add(key, row, ended.version());
+                    hasher.add(key, row, values.whole(ended.version()));
                 }
             });
             return new StateChecksum(HexFormat.of().formatHex(hasher.digest.digest()), hasher.bytes);
@@ -98,8 +99,7 @@ public record StateChecksum(String value, long bytes) {
             }
         }
 
-        void add(byte[] key, byte[] row, Version version) {
-            KeyValue whole = stored.whole(version);
+        void add(byte[] key, byte[] row, KeyValue whole) {
             add(new ByteWriter(ROW_BYTES + whole.value().length())
                     .bytes(key)
                     .bytes(row)

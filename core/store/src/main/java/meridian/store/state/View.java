@@ -38,6 +38,7 @@ import meridian.store.rocks.MemoryBudget;
 import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
+import meridian.store.rocks.ValueReader;
 
 /** An immutable snapshot of the state at one revision. It must be closed: it keeps old files from being deleted. */
 public final class View implements AutoCloseable {
@@ -186,9 +187,10 @@ public final class View implements AutoCloseable {
     /** @param revision 0 for the newest */
     public List<KeyValue> scan(KeyRange range, int limit, long revision) {
         List<KeyValue> found = new ArrayList<>();
-        try (KeyCursor cursor = revision == 0 ? stored.latest(range) : stored.past(range, revision)) {
+        try (KeyCursor cursor = revision == 0 ? stored.latest(range) : stored.past(range, revision);
+                ValueReader values = new ValueReader(stored)) {
             while (found.size() < limit && cursor.next()) {
-                found.add(stored.whole(cursor.version()));
+                found.add(values.whole(cursor.version()));
             }
         }
         return found;
@@ -196,8 +198,9 @@ public final class View implements AutoCloseable {
 
     private Reply<Result.Read> readRange(RangeQuery query, boolean past) {
         try (KeyCursor cursor = past ? stored.past(query.range(), query.revision()) : stored.latest(query.range());
+                ValueReader values = new ValueReader(stored);
                 MemoryBudget.Reservation memory = database.heap().reservation()) {
-            return RangeReader.readPage(cursor, query, stored, memory::forResults)
+            return RangeReader.readPage(cursor, query, values, memory::forResults)
                     .map(this::done)
                     .orElseGet(View::tooLarge);
         }
