@@ -143,7 +143,8 @@ final class Planner {
                             .filter(group -> !group.isRetiring())
                             .toList();
                     // More shards than that would not spread the load any further.
-                    long limit = shards.size() < catalogue.sites().size()
+                    // Nor would any in the space of the objects, where each write also uses its bucket's row.
+                    long limit = shards.size() < catalogue.sites().size() && !space.isInternal()
                             ? config.splitSize() / EARLY_SPLIT
                             : config.splitSize();
                     return shards.stream()

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
@@ -52,6 +53,9 @@ public final class ReplicaServer implements AutoCloseable {
     private final LongAdder requests = new LongAdder();
     private final RequestSample sample = new RequestSample();
 
+    /** The writes are also sampled alone: many cheap reads must not cause a split after which each write is a two-phase commit. */
+    private final RequestSample writes = new RequestSample();
+
     /** How to end each unfinished request. A log that is closed may never complete it. */
     private final Set<Runnable> unfinished = Collections.synchronizedSet(new LinkedHashSet<>());
 
@@ -76,7 +80,9 @@ public final class ReplicaServer implements AutoCloseable {
 
     CompletableFuture<Outcome<Replicator.Applied>> submit(Command command, Urgency urgency) {
         requests.increment();
-        sample.add(() -> RequestSample.keysOf(StoreCodec.decode(command.body())));
+        Supplier<List<KeyRange>> keys = () -> RequestSample.keysOf(StoreCodec.decode(command.body()));
+        sample.add(keys);
+        writes.add(keys);
         return untilClosed(log.submit(command, urgency), Outcome.unknown(CLOSED));
     }
 
@@ -95,40 +101,37 @@ public final class ReplicaServer implements AutoCloseable {
     @SuppressWarnings("unchecked") // Each case has the query's own result type.
     <T> CompletableFuture<Reply<T>> query(Caller caller, Freshness freshness, Query<T> query) {
         sample.add(() -> RequestSample.keysOf(query));
-        CompletableFuture<?> reply =
-                switch (query) {
-                    case Query.Range(RangeQuery range) ->
-                        read(freshness, range.range().isSingle(), view -> range(view, caller, range));
-                    case Query.First first -> read(freshness, false, view -> first(view, caller, first));
-                    case Query.Evaluate(Part part) ->
-                        read(
-                                freshness,
-                                part.transaction().equals(Transaction.EMPTY),
-                                view -> evaluate(view, caller, part));
-                    case Query.Changes changes -> polls.poll(caller, freshness, changes);
-                    case Query.Browse(KeyBrowser.ListQuery list) ->
-                        read(
-                                freshness,
-                                false,
-                                view -> unless(
-                                        view.authorizer(caller).read(KeyRange.prefix(list.prefix())),
-                                        () -> done(view, view.list(list))));
-                    case Query.Versions(Bytes key, int limit) ->
-                        read(
-                                freshness,
-                                false,
-                                view -> unless(
-                                        refusal(view, caller, KeyRange.single(key), 0),
-                                        () -> done(view, view.history(key, limit))));
-                    case Query.KeepAlive(long lease) -> store.as(caller).keepAlive(lease);
-                    case Query.TimeToLive(long lease, boolean withKeys) ->
-                        store.as(caller).leaseStatus(lease, withKeys);
-                    case Query.Leases() -> store.as(caller).leases();
-                    case Query.MayUse use -> store.as(caller).mayUse(use.action(), use.range(), use.lease());
-                    case Query.Describe(long closed) -> reader.read(freshness, false, view -> describe(view, closed));
-                    case Query.Median() -> read(freshness, false, view -> done(view, view.median()));
-                    case Query.RequestMedian() -> read(freshness, false, view -> done(view, sample.median()));
-                };
+        CompletableFuture<?> reply = switch (query) {
+            case Query.Range(RangeQuery range) ->
+                read(freshness, range.range().isSingle(), view -> range(view, caller, range));
+            case Query.First first -> read(freshness, false, view -> first(view, caller, first));
+            case Query.Evaluate(Part part) ->
+                read(freshness, part.transaction().equals(Transaction.EMPTY), view -> evaluate(view, caller, part));
+            case Query.Changes changes -> polls.poll(caller, freshness, changes);
+            case Query.Browse(KeyBrowser.ListQuery list) ->
+                read(
+                        freshness,
+                        false,
+                        view -> unless(
+                                view.authorizer(caller).read(KeyRange.prefix(list.prefix())),
+                                () -> done(view, view.list(list))));
+            case Query.Versions(Bytes key, int limit) ->
+                read(
+                        freshness,
+                        false,
+                        view -> unless(
+                                refusal(view, caller, KeyRange.single(key), 0),
+                                () -> done(view, view.history(key, limit))));
+            case Query.KeepAlive(long lease) -> store.as(caller).keepAlive(lease);
+            case Query.TimeToLive(long lease, boolean withKeys) ->
+                store.as(caller).leaseStatus(lease, withKeys);
+            case Query.Leases() -> store.as(caller).leases();
+            case Query.MayUse use -> store.as(caller).mayUse(use.action(), use.range(), use.lease());
+            case Query.Describe(long closed) -> reader.read(freshness, false, view -> describe(view, closed));
+            case Query.Median() -> read(freshness, false, view -> done(view, view.median()));
+            case Query.RequestMedian() ->
+                read(freshness, false, view -> done(view, sample.median().filter(key -> !writes.mostlySpan(key))));
+        };
         return untilClosed((CompletableFuture<Reply<T>>) reply, Replies.unavailable(CLOSED));
     }
 

@@ -66,6 +66,16 @@ final class RequestSample {
                                 newer, range -> range.hasEnd() && range.end().compareTo(key) <= 0));
     }
 
+    /** Returns whether more than half of the requests would need both sides of a split at this key. */
+    synchronized boolean mostlySpan(Bytes key) {
+        return 2
+                        * recent.stream()
+                                .filter(range ->
+                                        range.contains(key) && !range.start().equals(key))
+                                .count()
+                > recent.size();
+    }
+
     private static boolean isEnough(List<KeyRange> ranges, Predicate<KeyRange> isOnSide) {
         return ranges.stream().filter(isOnSide).count() >= ranges.size() / SMALLEST_SIDE;
     }
