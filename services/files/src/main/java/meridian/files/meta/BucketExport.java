@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import meridian.base.Hashes;
 import meridian.base.Invariant;
 import meridian.base.SplitMix;
 import meridian.component.BackupSource;
+import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.server.Refusal;
 import meridian.server.streaming.PieceInput;
@@ -30,7 +32,7 @@ import meridian.store.KeyValue;
  * <p>Neighbouring keys form a run. No body of a run is read if the previous backup has the same rows.
  */
 public final class BucketExport {
-    // A body is one inline record, or parts: each a row, its data and an empty record.
+    // A body that is not embedded is one inline record, or parts: each a row, its data and an empty record.
     static final int INLINE = 0;
     static final int PART = 1;
 
@@ -38,7 +40,7 @@ public final class BucketExport {
     private static final int RECORD_BYTES = 1 << 20;
     private static final int RUN_KEYS_MEAN = 128;
     private static final int RUN_KEYS_MAX = 512;
-    private static final int RUN_VERSIONS_MAX = 2048;
+    private static final int RUN_VERSIONS_MAX = 1024;
     private static final int READ_AHEAD_MAX = 16;
 
     private final ObjectStore objects;
@@ -54,6 +56,10 @@ public final class BucketExport {
                     .bool(newest)
                     .bytes(version.encode())
                     .toArray();
+        }
+
+        boolean isInline() {
+            return !isLarge() && !version.storedBody().equals(Uid.NONE);
         }
 
         boolean isLarge() {
@@ -143,18 +149,19 @@ public final class BucketExport {
     private void writeEntries(List<Entry> run, BackupSource.Records section) {
         Deque<Entry> large = run.stream().filter(Entry::isLarge).collect(Collectors.toCollection(ArrayDeque::new));
         Map<Entry, List<byte[]>> ahead = new HashMap<>();
-        objects.meta()
-                .map(
-                        run.stream(),
-                        entry -> Map.entry(entry, entry.isLarge() ? List.<byte[]>of() : buffer(entry.version)))
-                .forEach(read -> {
-                    section.write(read.getKey().encode());
-                    read.getValue().forEach(section::write);
-                    if (read.getKey().isLarge()) {
-                        writeLarge(large, ahead, section);
-                    }
-                    section.writeEmpty();
-                });
+        Iterator<List<byte[]>> inline = objects.meta()
+                .map(run.stream().filter(Entry::isInline), entry -> buffer(entry.version))
+                .toList()
+                .iterator();
+        for (Entry entry : run) {
+            section.write(entry.encode());
+            if (entry.isLarge()) {
+                writeLarge(large, ahead, section);
+            } else if (entry.isInline()) {
+                inline.next().forEach(section::write);
+            }
+            section.writeEmpty();
+        }
     }
 
     /** Writes the first of the large bodies, unless the previous backup has it. */
@@ -180,9 +187,7 @@ public final class BucketExport {
 
     private List<byte[]> buffer(ObjectVersion version) {
         List<byte[]> records = new ArrayList<>();
-        if (!version.isMarker()) {
-            readBody(version, records::add);
-        }
+        readBody(version, records::add);
         return records;
     }
 

@@ -114,7 +114,7 @@ public final class BucketImport {
         Optional<Manifest> inline = Optional.empty();
         for (ByteReader next = new ByteReader(body.next()); next.hasMore(); next = new ByteReader(body.next())) {
             if (next.u8() == BucketExport.INLINE) {
-                inline = Optional.of(new Manifest(1, next.bytes(), List.of()));
+                inline = Optional.of(Manifest.ofContent(next.bytes()));
             } else {
                 Iterator<byte[]> data = BackupSource.untilEmpty(body).iterator();
                 onPart.accept(BodyPart.of(row(next.bytes())), data);
@@ -134,7 +134,7 @@ public final class BucketImport {
             }
         });
         Optional<Manifest> manifest = parts.isEmpty() ? inline : Optional.of(Manifest.of(parts));
-        if (wanted && (version.isMarker() || manifest.isPresent())) {
+        if (wanted && (version.storedBody().equals(Uid.NONE) || manifest.isPresent())) {
             commit(new Staged(name, newest, version, manifest));
         }
     }
@@ -152,7 +152,8 @@ public final class BucketImport {
                         body,
                         original.size(),
                         original.digests(),
-                        original.labels());
+                        original.labels(),
+                        original.embedded());
     }
 
     private BodyPart writePart(BodyPart original, ObjectVersion version, Iterator<byte[]> data) {

@@ -17,6 +17,10 @@ public record Manifest(long references, Bytes inline, List<Extent> extents) {
     /** The position of a part in the body. */
     public record Extent(int part, long from, long to) {}
 
+    static Manifest ofContent(Bytes content) {
+        return new Manifest(1, content, List.of());
+    }
+
     static Manifest of(List<BodyPart> parts) {
         List<Extent> extents = new ArrayList<>();
         long from = 0;

@@ -31,6 +31,9 @@ public record ObjectStore(
     /** Bodies up to this size are stored inline in the metadata. */
     static final int INLINE_MAX = 16 << 10;
 
+    /** Bodies up to this size are part of the object's row. That saves a row in another shard, and costs a listing little. */
+    static final int EMBEDDED_MAX = 512;
+
     private static final int POLLS_MAX = 20;
 
     /** Throws unless the current version may be replaced or deleted. Atomic with the write. */
@@ -83,8 +86,11 @@ public record ObjectStore(
         if (payload.sizeMax() <= INLINE_MAX && !encryption.ofCustomer()) {
             Bytes bytes = Bytes.wrap(payload.bytes().readNBytes((int) payload.sizeMax()));
             ObjectVersion draft = ObjectVersion.draft(body, bytes.length(), payload.finish(), labels);
+            if (bytes.length() <= EMBEDDED_MAX) {
+                return meta.transact(txn -> publish(txn, name, draft.embedding(bytes), condition, Origin.Put));
+            }
             return meta.transact(txn -> {
-                txn.put(Tables.body(body), new Manifest(1, bytes, List.of()).encode());
+                txn.put(Tables.body(body), Manifest.ofContent(bytes).encode());
                 return publish(txn, name, draft, condition, Origin.Put);
             });
         }
@@ -256,8 +262,9 @@ public record ObjectStore(
 
     /** Opens a version for reading. The result is empty if the version has been deleted. */
     Optional<Opened> open(ObjectVersion version, BiFunction<ObjectVersion, Manifest, Span> wanted) {
-        return meta.get(Tables.body(version.body()))
-                .map(Manifest::of)
+        return version.embedded()
+                .map(Manifest::ofContent)
+                .or(() -> meta.get(Tables.body(version.body())).map(Manifest::of))
                 .flatMap(manifest -> open(version, manifest, wanted.apply(version, manifest)));
     }
 

@@ -66,7 +66,8 @@ final class VersionStack {
                 draft.body(),
                 draft.size(),
                 draft.digests(),
-                draft.labels());
+                draft.labels(),
+                draft.embedded());
         Optional<ObjectVersion> replaced = newest.filter(old -> !old.versioned() && !next.versioned());
         if (newest.isPresent() && replaced.isEmpty()) {
             txn.put(Tables.version(name, newest.get().time()), newest.get().encode());
@@ -78,10 +79,10 @@ final class VersionStack {
         changed(
                 Optional.of(next),
                 next.size() - replaced.map(ObjectVersion::size).orElse(0L));
-        Uid released = replaced.map(ObjectVersion::body).orElse(Uid.NONE);
-        if (!released.equals(next.body())) {
+        Uid released = replaced.map(ObjectVersion::storedBody).orElse(Uid.NONE);
+        if (!released.equals(next.storedBody())) {
             count(released, -1);
-            count(shared ? next.body() : Uid.NONE, 1);
+            count(shared ? next.storedBody() : Uid.NONE, 1);
         }
         return next;
     }
@@ -93,7 +94,7 @@ final class VersionStack {
                 : Optional.empty();
         before.ifPresentOrElse(
                 older -> txn.put(txn.unchanged(row).key(), take(older).encode()), () -> take(row));
-        count(ObjectVersion.of(row).body(), -1);
+        count(ObjectVersion.of(row).storedBody(), -1);
         changed(
                 row.key().equals(Tables.object(name)) ? before.map(ObjectVersion::of) : newest,
                 -ObjectVersion.of(row).size());
