@@ -266,13 +266,9 @@ public final class UpCommand extends LocalCommand implements Callable<Integer> {
     /** The serial collector is cheapest, but on a large heap its pauses would exceed the election timeout. */
     private static List<String> heapOptions(String size) {
         boolean large = size.matches("(?i)([2-9]|\\d{2,})g|([2-9]\\d{3}|\\d{5,})m");
-        return large
-                ? List.of(
-                        "-Xms" + size,
-                        "-Xmx" + size,
-                        "-XX:-UseSerialGC",
-                        "-XX:+UseG1GC",
-                        "-XX:+UseTransparentHugePages")
-                : List.of("-Xmx" + size);
+        return Stream.concat(
+                        Stream.of("-Xms" + size, "-Xmx" + size, "-XX:+UseTransparentHugePages"),
+                        large ? Stream.of("-XX:-UseSerialGC", "-XX:+UseG1GC") : Stream.empty())
+                .toList();
     }
 }
