@@ -1,13 +1,26 @@
 package meridian.bench.volume;
 
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
 import meridian.bench.report.Table;
 
 /** The same measures at a tenth of the data and at all of it. */
-record GrowthReport(Map<String, Double> tenth, Map<String, Double> full) {
+record GrowthReport(Map<String, Cost> tenth, Map<String, Cost> full) {
     private static final int ROW_HEIGHT = 40;
     private static final int BAR_MAX = 360;
+
+    /** The median and the range of a measure's rounds. */
+    record Cost(double median, double min, double max) {
+        static Cost of(double... rounds) {
+            double[] sorted = Arrays.stream(rounds).sorted().toArray();
+            return new Cost(sorted[sorted.length / 2], sorted[0], sorted[sorted.length - 1]);
+        }
+
+        String text() {
+            return number(median) + (min < max ? " (" + number(min) + " to " + number(max) + ")" : "");
+        }
+    }
 
     private static String number(double value) {
         return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "-";
@@ -16,8 +29,8 @@ record GrowthReport(Map<String, Double> tenth, Map<String, Double> full) {
     String text() {
         Table table = new Table("", "a tenth", "all data", "ratio");
         full.forEach((name, large) -> {
-            double small = tenth.getOrDefault(name, 0.0);
-            table.add(name, number(small), number(large), number(large / small));
+            Cost small = tenth.getOrDefault(name, Cost.of(0));
+            table.add(name, small.text(), large.text(), number(large.median / small.median));
         });
         return table.text();
     }
@@ -26,9 +39,9 @@ record GrowthReport(Map<String, Double> tenth, Map<String, Double> full) {
     String svg() {
         StringBuilder shapes = new StringBuilder();
         int y = ROW_HEIGHT;
-        for (Map.Entry<String, Double> row : full.entrySet()) {
-            double small = tenth.getOrDefault(row.getKey(), 0.0);
-            double large = row.getValue();
+        for (Map.Entry<String, Cost> row : full.entrySet()) {
+            double small = tenth.getOrDefault(row.getKey(), Cost.of(0)).median;
+            double large = row.getValue().median;
             shapes.append("<text x='12' y='" + (y + 18) + "'>" + row.getKey() + "</text>\n")
                     .append(bar(y, small / Math.max(small, large), "#afb8c1", number(small)))
                     .append(bar(

@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Machine;
@@ -19,6 +21,7 @@ import meridian.bench.BenchFailure;
 import meridian.bench.process.Cleanup;
 import meridian.bench.process.Folders;
 import meridian.bench.process.ProcessUsage;
+import meridian.bench.volume.GrowthReport.Cost;
 import meridian.server.Tasks;
 
 /** The phases of {@code bench volume}. */
@@ -31,7 +34,7 @@ final class VolumeRun {
     /** The change before an incremental backup writes this many keys and objects again. */
     private static final int CHANGED = 1000;
 
-    private static final int STATUS_RUNS = 5;
+    private static final int ROUNDS = 3;
 
     private final PrintWriter out;
     private final long batches;
@@ -111,15 +114,15 @@ final class VolumeRun {
     }
 
     /** Loads the data between two tenths, and measures the costs at that size. */
-    private Map<String, Double> measure(VolumeCluster cluster, int from, int to) {
-        Map<String, Double> costs = new LinkedHashMap<>();
+    private Map<String, Cost> measure(VolumeCluster cluster, int from, int to) {
+        Map<String, Cost> costs = new LinkedHashMap<>();
         for (Part part : parts) {
             Runnable load = () -> phase(
                     cluster,
                     "load " + part.name + " to " + 10 * to + " %",
                     () -> part.data.load(cluster, tenths(part, from), tenths(part, to)));
             if (part.data.equals(keys)) {
-                costs.put("longest write during the load, s", keys.probe(cluster, load));
+                costs.put("longest write during the load, s", Cost.of(keys.probe(cluster, load)));
             } else {
                 load.run();
             }
@@ -127,39 +130,45 @@ final class VolumeRun {
         cluster.awaitHealthy();
 
         backUp(cluster, "backup");
-        parts.forEach(part -> part.data.load(cluster, 0, Math.min(part.changed, tenths(part, 1))));
-        costs.put("incremental backup, s", backUp(cluster, "incremental backup"));
-        costs.put("idle CPU of all nodes, % of a core", idlePercent(cluster));
-        costs.put(
-                "status, s",
-                phase(
-                                cluster,
-                                STATUS_RUNS + " times status",
-                                () -> IntStream.range(0, STATUS_RUNS).forEach(_ -> cluster.run("status")))
-                        / STATUS_RUNS);
+        costs.put("incremental backup, s", rounds(() -> {
+            parts.forEach(part -> part.data.load(cluster, 0, Math.min(part.changed, tenths(part, 1))));
+            return backUp(cluster, "incremental backup");
+        }));
+        pause(idle);
+        costs.put("idle CPU of all nodes, % of a core", rounds(() -> idlePercent(cluster)));
+        costs.put("status, s", rounds(() -> phase(cluster, "status", () -> cluster.run("status"))));
         if (objectCount > 0) {
-            costs.put("repair of one chunk, s", ObjectSet.repairOneChunk(cluster));
+            costs.put("repair of one chunk, s", rounds(() -> ObjectSet.repairOneChunk(cluster)));
         }
-        cluster.stopLast();
-        costs.put("restart of a node, s", phase(cluster, "restart a node", cluster::up));
+        costs.put("restart of a node, s", rounds(() -> {
+            cluster.stopLast();
+            return phase(cluster, "restart a node", cluster::up);
+        }));
         // This comes last, because the new shards then rewrite their files, which takes CPU and disk space.
         if (batches > 0) {
             costs.put(
                     "longest write during a split, s",
-                    keys.probe(
-                            cluster, () -> phase(cluster, "split", () -> cluster.run("space", "split", KeySet.SPACE))));
+                    Cost.of(keys.probe(
+                            cluster,
+                            () -> phase(cluster, "split", () -> cluster.run("space", "split", KeySet.SPACE)))));
         }
-        costs.forEach((name, value) -> out.printf(Locale.ROOT, "    %s: %.2f%n", name, value));
+        costs.forEach((name, value) -> out.println("    " + name + ": " + value.text()));
         return costs;
     }
 
-    private double idlePercent(VolumeCluster cluster) {
-        Runnable pause = () -> new CompletableFuture<Boolean>()
-                .completeOnTimeout(true, idle.toMillis(), TimeUnit.MILLISECONDS)
+    private static Cost rounds(DoubleSupplier measurement) {
+        return Cost.of(DoubleStream.generate(measurement).limit(ROUNDS).toArray());
+    }
+
+    private static void pause(Duration time) {
+        new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
-        pause.run();
+    }
+
+    private double idlePercent(VolumeCluster cluster) {
         ProcessUsage before = ProcessUsage.of(cluster.processIds());
-        double seconds = phase(cluster, "idle", pause);
+        double seconds = phase(cluster, "idle", () -> pause(idle.dividedBy(ROUNDS)));
         return ProcessUsage.of(cluster.processIds()).since(before).cpuMicros() / seconds / 1e4;
     }
 
