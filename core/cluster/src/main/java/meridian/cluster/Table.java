@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -58,12 +59,17 @@ public abstract class Table {
 
     /** Large rows need small pages. */
     public final Stream<KeyValue> all(KeyRange range, int pageRows) {
+        return pages(range, pageRows, this::scan);
+    }
+
+    protected static Stream<KeyValue> pages(
+            KeyRange range, int pageRows, BiFunction<KeyRange, Integer, List<KeyValue>> scan) {
         return Stream.iterate(
-                        scan(range, pageRows),
+                        scan.apply(range, pageRows),
                         page -> !page.isEmpty(),
                         page -> page.size() < pageRows
                                 ? List.of()
-                                : scan(new KeyRange(page.getLast().key().successor(), range.end()), pageRows))
+                                : scan.apply(new KeyRange(page.getLast().key().successor(), range.end()), pageRows))
                 .flatMap(List::stream);
     }
 

@@ -145,10 +145,10 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
             KeyRange range = machine.shard().range().orElse(KeyRange.ALL).intersect(SystemKeys.OF_CLIENTS);
             try (View view = machine.view()) {
                 Iterator<KeyValue> keys = Stream.iterate(
-                                view.scan(range, PUTS_AT_ONCE, 0),
+                                view.scan(range, PUTS_AT_ONCE),
                                 page -> !page.isEmpty(),
                                 page -> view.scan(
-                                        new KeyRange(page.getLast().key().successor(), range.end()), PUTS_AT_ONCE, 0))
+                                        new KeyRange(page.getLast().key().successor(), range.end()), PUTS_AT_ONCE))
                         .flatMap(List::stream)
                         .filter(each -> each.lease() == 0 && !each.key().startsWith(RESERVED))
                         .iterator();

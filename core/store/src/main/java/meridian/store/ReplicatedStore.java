@@ -203,7 +203,7 @@ public final class ReplicatedStore implements Store {
     @Override
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
         return unlessDiverged(() -> engine.reader.local(
-                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit, 0))));
+                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit))));
     }
 
     @Override

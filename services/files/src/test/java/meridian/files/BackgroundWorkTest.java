@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 /** Checks what the background jobs achieve without a full check, and how much metadata they read for it. */
 class BackgroundWorkTest extends WithFiles {
     private static final int CHUNKED = 17_000;
+    private static final int INLINE = 1000;
 
     private static ObjectName name(int number) {
         return new ObjectName("box", "k" + number);
@@ -165,7 +166,7 @@ class BackgroundWorkTest extends WithFiles {
 
     @Test
     void many_copies_of_one_body_expire_in_one_pass() {
-        put(0, 1, 10);
+        put(0, 1, INLINE);
         IntStream.range(1, 200)
                 .forEach(i -> files.objects()
                         .copy(name(0), "", name(i), ObjectVersion::labels, ObjectStore.Precondition.NONE));
@@ -211,7 +212,8 @@ class BackgroundWorkTest extends WithFiles {
     @Test
     void a_backup_restores_all_objects_and_the_next_reads_only_the_changed_run_and_chunk() {
         put(0, 40, CHUNKED);
-        put(40, 1000, 10);
+        put(40, 500, INLINE);
+        put(500, 1000, 10);
         Bucket box = files.objects().buckets().get("box");
         Incremental backup = new Incremental(new HashSet<>(), new ArrayList<>());
         assertThat(new BucketExport(files.objects(), backup).write(box, List.of("")))
@@ -219,7 +221,7 @@ class BackgroundWorkTest extends WithFiles {
         new BucketImport(files.objects(), "copy", backup.records.iterator()).run(_ -> true);
         afterDays(0);
         assertThat(files.objects().buckets().get("copy").usage())
-                .isEqualTo(new Bucket.Usage(1000, 40L * CHUNKED + 9600));
+                .isEqualTo(new Bucket.Usage(1000, 40L * CHUNKED + 460 * INLINE + 5000));
 
         backup.records.clear();
         put(20, 21, CHUNKED);
@@ -228,5 +230,43 @@ class BackgroundWorkTest extends WithFiles {
                 .hasSizeLessThan(1600)
                 .filteredOn(record -> record.length == CHUNKED)
                 .hasSize(1);
+    }
+
+    @Test
+    void a_very_small_object_is_one_row_and_frees_the_body_that_it_replaces() {
+        put(0, 1, INLINE);
+        put(0, 1, 512);
+        files.objects().copy(name(0), "", name(1), ObjectVersion::labels, ObjectStore.Precondition.NONE);
+        files.objects().delete(name(0), "", ObjectStore.Precondition.NONE);
+        afterDays(0);
+
+        assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
+                .containsExactly("b/box", "o/box/k1");
+        assertThat(files.objects()
+                        .read(files.objects().open(name(1), "", (_, _) -> new ObjectStore.Span(12, 512)))
+                        .next())
+                .hasSize(500);
+    }
+
+    @Test
+    void a_backup_reads_only_keys_until_an_older_version_is_deleted() {
+        files.objects().buckets().change("box", bucket -> bucket.with(Bucket.VERSIONING, "Enabled"));
+        put(0, 300, INLINE);
+        String oldest = files.objects().get(name(7), "").id();
+        put(7, 8, INLINE);
+        Bucket box = files.objects().buckets().get("box");
+        Incremental backup = new Incremental(new HashSet<>(), new ArrayList<>());
+        Runnable export = () -> {
+            backup.records.clear();
+            new BucketExport(files.objects(), backup).write(box, List.of(""));
+        };
+        export.run();
+
+        assertThat(reads(export)).isLessThan(350);
+        assertThat(backup.records).hasSize(1);
+
+        files.objects().delete(name(7), oldest, ObjectStore.Precondition.NONE);
+        export.run();
+        assertThat(backup.records).hasSizeGreaterThan(1);
     }
 }

@@ -21,7 +21,7 @@ sealed interface Query<T> {
     record Range(RangeQuery query) implements Query<Store.RecentRead> {}
 
     /** @param revision 0 for the newest */
-    record First(KeyRange range, int limit, long revision) implements Query<List<KeyValue>> {}
+    record First(KeyRange range, int limit, long revision, boolean keysOnly) implements Query<List<KeyValue>> {}
 
     /** A read-only transaction. */
     record Evaluate(Part part) implements Query<Store.TransactionResult> {}

@@ -152,7 +152,7 @@ record RangeReads(Call call, Layout.Keyspace space) {
     }
 
     /** The first keys, at one revision. Only the first shard is asked if it has enough. */
-    CompletableFuture<Reply<List<KeyValue>>> first(KeyRange range, int limit, Freshness freshness) {
+    CompletableFuture<Reply<List<KeyValue>>> first(KeyRange range, int limit, boolean keysOnly, Freshness freshness) {
         return call.retry(() -> {
             List<Router.Piece> pieces = route(range);
             return pieces.getFirst()
@@ -160,19 +160,19 @@ record RangeReads(Call call, Layout.Keyspace space) {
                     .query(
                             call.caller,
                             freshness,
-                            new Query.First(pieces.getFirst().range(), limit, 0))
+                            new Query.First(pieces.getFirst().range(), limit, 0, keysOnly))
                     .thenCompose(reply -> {
                         boolean partial = pieces.size() > 1
                                 && reply instanceof Reply.Done<List<KeyValue>> done
                                 && done.value().size() < limit;
                         return partial || Replies.is(reply, StoreError.Locked.class)
-                                ? Replies.then(call.snapshot(pieces), at -> first(range, limit, at.value()))
+                                ? Replies.then(call.snapshot(pieces), at -> first(range, limit, keysOnly, at.value()))
                                 : Replies.of(reply);
                     });
         });
     }
 
-    private CompletableFuture<Reply<List<KeyValue>>> first(KeyRange range, int limit, long revision) {
+    private CompletableFuture<Reply<List<KeyValue>>> first(KeyRange range, int limit, boolean keysOnly, long revision) {
         return fold(
                         range,
                         List.<KeyValue>of(),
@@ -181,7 +181,7 @@ record RangeReads(Call call, Layout.Keyspace space) {
                                         piece,
                                         revision,
                                         Freshness.ANY,
-                                        new Query.First(piece.range(), limit - before.size(), revision))
+                                        new Query.First(piece.range(), limit - before.size(), revision, keysOnly))
                                 .thenApply(reply -> reply.map(more -> Stream.concat(before.stream(), more.stream())
                                         .toList())))
                 .thenApply(RangeReads::retryIfCompacted);

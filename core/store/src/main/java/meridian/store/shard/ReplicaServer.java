@@ -167,7 +167,7 @@ public final class ReplicaServer implements AutoCloseable {
     /** Locks behind the last key of a full page do not matter. */
     private static Reply<List<KeyValue>> first(View view, Caller caller, Query.First query) {
         return unless(view.authorizer(caller).read(query.range()).or(() -> view.refusal(query.revision())), () -> {
-            List<KeyValue> found = view.scan(query.range(), query.limit(), query.revision());
+            List<KeyValue> found = view.scan(query.range(), query.limit(), query.revision(), query.keysOnly());
             KeyRange read = found.isEmpty() || found.size() < query.limit()
                     ? query.range()
                     : new KeyRange(query.range().start(), found.getLast().key().successor());

@@ -257,7 +257,12 @@ public final class RoutedStore implements Store {
     }
 
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit, Freshness freshness) {
-        return new RangeReads(newCall(), space).first(SystemKeys.hide(range), limit, freshness);
+        return new RangeReads(newCall(), space).first(SystemKeys.hide(range), limit, false, freshness);
+    }
+
+    /** Returns the first keys without their values. Unlike a range query, it does not count the others. */
+    public CompletableFuture<Reply<List<KeyValue>>> scanKeys(KeyRange range, int limit, Freshness freshness) {
+        return new RangeReads(newCall(), space).first(SystemKeys.hide(range), limit, true, freshness);
     }
 
     @Override

@@ -184,13 +184,17 @@ public final class View implements AutoCloseable {
         }
     }
 
+    public List<KeyValue> scan(KeyRange range, int limit) {
+        return scan(range, limit, 0, false);
+    }
+
     /** @param revision 0 for the newest */
-    public List<KeyValue> scan(KeyRange range, int limit, long revision) {
+    public List<KeyValue> scan(KeyRange range, int limit, long revision, boolean keysOnly) {
         List<KeyValue> found = new ArrayList<>();
         try (KeyCursor cursor = revision == 0 ? stored.latest(range) : stored.past(range, revision);
                 ValueReader values = new ValueReader(stored)) {
             while (found.size() < limit && cursor.next()) {
-                found.add(values.whole(cursor.version()));
+                found.add(keysOnly ? cursor.version().keyValue() : values.whole(cursor.version()));
             }
         }
         return found;

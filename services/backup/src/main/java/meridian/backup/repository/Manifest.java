@@ -22,7 +22,7 @@ public record Manifest(
         List<Item> items,
         List<String> errors,
         Map<Long, Long> packs) {
-    static final int FORMAT = 2;
+    static final int FORMAT = 3;
 
     /**
      * @param root locates its records; empty if the item is not included

@@ -199,7 +199,7 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
         Optional<Manifest> manifest = readChecked(backup.file()).flatMap(Repository::parse);
         Refusal.unless(
                 manifest.stream().allMatch(found -> found.format() == Manifest.FORMAT),
-                backup.name() + " is from a newer version of Meridian.");
+                backup.name() + " has the format of another version of Meridian.");
         return manifest.filter(Manifest::isWellFormed);
     }
 

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.base.Invariant;
+import meridian.base.KeyRange;
 import meridian.base.SplitMix;
 import meridian.component.BackupSource;
 import meridian.files.chunk.Uid;
@@ -29,7 +31,7 @@ import meridian.store.KeyValue;
  * Writes a bucket for a backup: its row, and then each version's row, its body and an empty record. Each key is as of the time at which
  * it is reached. Bodies with a customer key stay encrypted with it.
  *
- * <p>Neighbouring keys form a run. No body of a run is read if the previous backup has the same rows.
+ * <p>Neighbouring keys form a run. Only the keys of a run are read if the previous backup has the same revisions of its rows.
  */
 public final class BucketExport {
     // A body that is not embedded is one inline record, or parts: each a row, its data and an empty record.
@@ -75,50 +77,91 @@ public final class BucketExport {
     /** A version was deleted after it was listed. */
     private static final class Deleted extends RuntimeException {}
 
-    /** Returns the number of versions and delete markers. */
+    /** Returns the number of versions and delete markers that were listed. */
     public long write(Bucket bucket, List<String> prefixes) {
         out.write(bucket.with(Bucket.Usage.NONE).encode().array());
-        String table = Tables.objects(bucket.name());
-        List<Entry> run = new ArrayList<>();
-        long written = prefixes.stream()
-                .flatMap(prefix -> objects.meta().all(Tables.below(table + prefix)))
-                .mapToLong(row -> {
-                    String key = row.key().toUtf8().substring(table.length());
-                    run.add(new Entry(new ObjectName(bucket.name(), key), ObjectVersion.of(row), true));
-                    // The keys decide where runs end, so that a new or deleted key changes no distant run.
-                    return SplitMix.hash(key) % RUN_KEYS_MEAN == 0 || run.size() == RUN_KEYS_MAX
-                            ? flush(run, bucket)
-                            : 0;
-                })
-                .sum();
-        return written + (run.isEmpty() ? 0 : flush(run, bucket));
+        long listed = 0;
+        List<KeyValue> run = new ArrayList<>();
+        for (String prefix : prefixes) {
+            Iterator<KeyValue> keys = objects.meta()
+                    .keys(Tables.below(Tables.objects(bucket.name()) + prefix))
+                    .iterator();
+            while (keys.hasNext()) {
+                run.add(keys.next());
+                // The keys decide where runs end, so that a new or deleted key changes no distant run.
+                if (SplitMix.mix(run.getLast().key().hashCode()) % RUN_KEYS_MEAN == 0
+                        || run.size() == RUN_KEYS_MAX
+                        || !keys.hasNext()) {
+                    listed += writeUnlessUnchanged(run, bucket);
+                    run.clear();
+                }
+            }
+        }
+        return listed;
     }
 
-    private long flush(List<Entry> run, Bucket bucket) {
+    private static ObjectName nameOf(KeyValue row, Bucket bucket) {
+        return new ObjectName(
+                bucket.name(),
+                row.key().toUtf8().substring(Tables.objects(bucket.name()).length()));
+    }
+
+    /**
+     * Identifies a run by the keys and revisions of its rows, and returns their number. A row may change before it is read, but then no later
+     * backup finds this identity again.
+     */
+    private long writeUnlessUnchanged(List<KeyValue> keys, Bucket bucket) {
+        Stream<KeyValue> older = bucket.setting(Bucket.VERSIONING).isEmpty()
+                ? Stream.empty()
+                : objects.meta()
+                        .keys(new KeyRange(
+                                Tables.versions(nameOf(keys.getFirst(), bucket)).start(),
+                                Tables.versions(nameOf(keys.getLast(), bucket)).end()));
+        MessageDigest revisions = Hashes.sha256();
+        long rows = Stream.concat(keys.stream(), older)
+                .mapToLong(row -> {
+                    revisions.update(new ByteWriter(1 << 6)
+                            .bytes(row.key())
+                            .u64(row.modRevision())
+                            .toArray());
+                    return 1;
+                })
+                .sum();
+        out.writeImmutable(
+                "revisions " + HexFormat.of().formatHex(revisions.digest()),
+                section -> writeKeys(read(keys, bucket), bucket, section));
+        return rows;
+    }
+
+    /** A key that was added after the listing is left out, because its deletion would restore the run's identity. */
+    private List<Entry> read(List<KeyValue> keys, Bucket bucket) {
+        Set<Bytes> listed = keys.stream().map(KeyValue::key).collect(Collectors.toSet());
+        return objects.meta()
+                .all(new KeyRange(keys.getFirst().key(), keys.getLast().key().successor()))
+                .filter(row -> listed.contains(row.key()))
+                .map(row -> new Entry(nameOf(row, bucket), ObjectVersion.of(row), true))
+                .toList();
+    }
+
+    private void writeKeys(List<Entry> run, Bucket bucket, BackupSource.Records section) {
         List<Entry> versions = run.stream()
                 .flatMap(key -> Stream.concat(Stream.of(key), older(key, bucket)))
                 .limit(RUN_VERSIONS_MAX)
                 .toList();
-        long written = versions.size() < RUN_VERSIONS_MAX && writeRun(versions)
-                ? versions.size()
-                : run.stream().mapToLong(key -> writeKey(key, bucket)).sum();
-        run.clear();
-        return written;
+        if (versions.size() == RUN_VERSIONS_MAX || !writeRun(versions, section)) {
+            run.forEach(key -> writeKey(key, bucket, section));
+        }
     }
 
     /** A key that is overwritten meanwhile is written with its new version. */
-    private long writeKey(Entry listed, Bucket bucket) {
+    private void writeKey(Entry listed, Bucket bucket, BackupSource.Records section) {
         Optional<Entry> newest = Optional.of(listed);
-        for (int attempt = 1; newest.isPresent() && !writeRun(List.of(newest.get())); attempt++) {
+        for (int attempt = 1; newest.isPresent() && !writeRun(List.of(newest.get()), section); attempt++) {
             Refusal.unless(attempt < ATTEMPTS_MAX, "The body of " + listed.name + " is missing.");
             objects.meta().catchUp();
             newest = objects.find(listed.name, "").map(version -> new Entry(listed.name, version, true));
         }
-        return newest.map(key -> 1
-                        + older(key, bucket)
-                                .mapToLong(each -> writeRun(List.of(each)) ? 1 : 0)
-                                .sum())
-                .orElse(0L);
+        newest.ifPresent(key -> older(key, bucket).forEach(each -> writeRun(List.of(each), section)));
     }
 
     /** If the newest version is deleted meanwhile, the one before it moves into the key's own row. */
@@ -134,11 +177,11 @@ public final class BucketExport {
     }
 
     /** Writes nothing and returns false if one of the bodies has been deleted. */
-    private boolean writeRun(List<Entry> run) {
+    private boolean writeRun(List<Entry> run, BackupSource.Records parent) {
         MessageDigest rows = Hashes.sha256();
         run.forEach(entry -> rows.update(entry.encode()));
         try {
-            out.writeImmutable(
+            parent.writeImmutable(
                     "objects " + HexFormat.of().formatHex(rows.digest()), section -> writeEntries(run, section));
             return true;
         } catch (Deleted _) {

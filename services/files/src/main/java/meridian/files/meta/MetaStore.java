@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetaStore extends Table {
     private static final int ITEMS_AT_ONCE = 256;
+    private static final int PAGE_KEYS = 1024;
     private static final ThreadLocal<@Nullable AtomicReference<Freshness>> REQUEST = new ThreadLocal<>();
 
     private final Supplier<Store> store;
@@ -77,6 +78,16 @@ public final class MetaStore extends Table {
                         name -> first.apply(
                                 Tables.below(prefix + name.orElseThrow() + "/").end()))
                 .map(Optional::orElseThrow);
+    }
+
+    /** Returns the keys of a range with their revisions. It may leave out the values, each of which costs a lookup. */
+    Stream<KeyValue> keys(KeyRange range) {
+        return pages(
+                range,
+                PAGE_KEYS,
+                (rest, limit) -> store() instanceof RoutedStore shards && !rest.isEmpty()
+                        ? await(causally(freshness -> shards.scanKeys(rest, limit, freshness)))
+                        : scan(rest, limit));
     }
 
     @Override
