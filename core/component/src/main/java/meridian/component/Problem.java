@@ -59,6 +59,12 @@ public record Problem(
         return new Problem(severity, component, title, text, Optional.of(new Remedy(command, note)), page);
     }
 
+    /** Returns advice once a count has reached four fifths of its limit. */
+    public static Optional<Problem> nearLimit(String subject, long count, long limit, String things, String remedy) {
+        return Optional.of(advice(subject + " has " + count + " of at most " + limit + " " + things, remedy))
+                .filter(_ -> count > 0 && 5 * count >= 4 * limit);
+    }
+
     public boolean isAdvice() {
         return severity == Severity.ADVICE;
     }

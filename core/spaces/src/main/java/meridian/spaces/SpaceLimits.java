@@ -16,8 +16,6 @@ import meridian.store.apply.StateCounters;
 record SpaceLimits(SpacesConfig config, Catalogue catalogue) {
     static final int GROUPS_MAX = 10_000;
 
-    private static final double NEARLY = 0.8;
-
     /** Returns the limit that the cluster would exceed with more groups on these nodes. */
     Optional<String> exceeded(int more, Collection<NodeId> nodes) {
         Map<NodeId, Integer> replicas = catalogue.replicasByNode();
@@ -37,25 +35,25 @@ record SpaceLimits(SpacesConfig config, Catalogue catalogue) {
                 .orElse(0);
         return Stream.of(
                         blockedSplit(health),
-                        near(
+                        Problem.nearLimit(
                                 "A node",
                                 replicas,
                                 config.replicasMax(),
                                 "replicas",
                                 "Its shards stop splitting at the limit. Add nodes, or raise spaces.replicas-max or spaces.split-size."),
-                        near(
+                        Problem.nearLimit(
                                 "The cluster",
                                 catalogue.groups().size(),
                                 GROUPS_MAX,
                                 "groups",
                                 "Shards stop splitting at the limit. Raise spaces.split-size."),
-                        near(
+                        Problem.nearLimit(
                                 "The cluster",
                                 catalogue.spaces().size(),
                                 config.max(),
                                 "spaces",
                                 "No space can be created at the limit. Raise spaces.max."),
-                        near(
+                        Problem.nearLimit(
                                 "The cluster",
                                 catalogue.sites().size(),
                                 StateCounters.PLACES_MAX,
@@ -63,11 +61,6 @@ record SpaceLimits(SpacesConfig config, Catalogue catalogue) {
                                 "No further member can be added beyond the limit. Use larger machines."))
                 .flatMap(Optional::stream)
                 .toList();
-    }
-
-    private static Optional<Problem> near(String subject, int count, int limit, String things, String remedy) {
-        return Optional.of(Problem.advice(subject + " has " + count + " of at most " + limit + " " + things, remedy))
-                .filter(_ -> count > 0 && count >= NEARLY * limit);
     }
 
     private Optional<Problem> blockedSplit(SpaceHealth health) {

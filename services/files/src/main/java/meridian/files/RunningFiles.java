@@ -261,8 +261,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         Details details = new Details(
                 server.map(_ -> config.port().listen().toString()).orElse(null),
                 upkeep.last().liveBytes());
-        return Optional.of(summarize(server.isPresent() ? config.port().url() + ": " : "no port: ")
-                .withDetails(details));
+        ComponentStatus status = summarize(server.isPresent() ? config.port().url() + ": " : "no port: ")
+                .withDetails(details);
+        return Optional.of(upkeep.bucketLimit().map(status::with).orElse(status));
     }
 
     private ComponentStatus summarize(String port) {

@@ -79,7 +79,7 @@ class BulkObjectsTest {
                                         "PUT",
                                         new ObjectName("box", "k" + i),
                                         Map.of(),
-                                        FilesFixture.bytes(i % 20 == 0 ? 17_000 : 250, i))
+                                        FilesFixture.bytes(i % 20 == 0 ? 17_000 : 250 + i, i))
                                 .bytes()))
                 .forEach(_ -> {});
         MemoryBackup backup = new MemoryBackup("bucket").take(cluster.node(1));
@@ -97,5 +97,14 @@ class BulkObjectsTest {
                                 Machine.disk().list(cluster.dataFolder(node).resolve("files")).stream())
                         .filter(file -> file.toString().endsWith(".volume"))
                         .toList());
+    }
+
+    @Test
+    void doctor_names_the_limit_of_buckets_before_it_is_reached() {
+        IntStream.range(0, 800)
+                .forEach(i -> s3.call("PUT", new ObjectName("box" + i, ""), Map.of(), S3Client.NO_BODY)
+                        .bytes());
+
+        commands.until("doctor", "800 of at most 1000 buckets");
     }
 }

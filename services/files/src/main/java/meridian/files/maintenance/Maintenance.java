@@ -20,8 +20,10 @@ import meridian.cluster.Job;
 import meridian.cluster.Rpc;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
+import meridian.component.Problem;
 import meridian.files.chunk.ChunkPlacement;
 import meridian.files.chunk.Volumes;
+import meridian.files.meta.Buckets;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.Queues;
 import meridian.raft.Replicator;
@@ -57,6 +59,7 @@ public final class Maintenance {
     private volatile @Nullable Job repairJob;
 
     private volatile long restsUntilNanos;
+    private volatile long bucketCount;
     private volatile Optional<Epoch> repaired = Optional.empty();
     private volatile ChunkRepair.Report last = ChunkRepair.Report.NONE;
 
@@ -85,6 +88,16 @@ public final class Maintenance {
         node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
         repairJob = node.jobs().every("repair", interval, this::repairPass);
         node.jobs().onLeader("lifecycle", interval, metadata, _ -> expireAndCount());
+    }
+
+    /** Returns advice if there were nearly too many buckets at the last repair pass. */
+    public Optional<Problem> bucketLimit() {
+        return Problem.nearLimit(
+                "The cluster",
+                bucketCount,
+                Buckets.BUCKETS_MAX,
+                "buckets",
+                "No bucket can be created at the limit. Use prefixes within a bucket instead.");
     }
 
     public void notifyTopics() {
@@ -170,6 +183,7 @@ public final class Maintenance {
             }
             last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0);
             scrubbed.set(now);
+            bucketCount = objects.buckets().count();
             repaired = Optional.of(epoch);
             waiting.forEach(each -> each.complete(last));
         } catch (RuntimeException e) {

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.cluster.Table;
 import meridian.s3.S3Error;
+import meridian.store.RangeQuery;
 
 /** Creates, finds and deletes buckets. */
 public record Buckets(MetaStore meta) {
@@ -32,6 +33,11 @@ public record Buckets(MetaStore meta) {
                 .map(each -> new Bucket(
                         each.name(), each.owner(), each.createdMillis(), each.home(), Map.of(), each.usage()))
                 .toList();
+    }
+
+    public long count() {
+        return meta.await(meta.read(RangeQuery.of(Tables.BUCKETS).returning(true, true)))
+                .count();
     }
 
     private Stream<Bucket> stream() {
@@ -67,7 +73,7 @@ public record Buckets(MetaStore meta) {
         nameError(bucket.name()).ifPresent(error -> {
             throw S3Error.InvalidBucketName.because(error);
         });
-        S3Error.TooManyBuckets.unless(summaries().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
+        S3Error.TooManyBuckets.unless(count() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
         meta.update(txn -> {
             S3Error.BucketAlreadyOwnedByYou.unless(
                     txn.get(Tables.bucket(bucket.name())).isEmpty(), "The bucket already exists.");
