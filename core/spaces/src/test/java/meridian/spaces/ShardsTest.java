@@ -268,14 +268,40 @@ class ShardsTest {
             await(
                     "a split",
                     () -> {
-                        IntStream.range(0, 200)
-                                .forEach(i -> HttpException.unless(
-                                        store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
+                        readHotKeys(store);
                         return shards(cluster);
                     },
                     shards -> shards.size() > 1);
 
             assertThat(shards(cluster).get(1).start().toUtf8()).startsWith("hot/");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void reads_do_not_split_a_shard_whose_writes_would_need_both_halves() {
+        try (TestCluster cluster =
+                nodes(3).settings("spaces: {split-requests: 100}").start()) {
+            TestSpaces spaces = new TestSpaces(cluster, 1);
+            Store spanned = spaces.create(sharded("spanned"));
+            Store control = spaces.create(sharded("control"));
+            IntStream.range(0, 100).forEach(_ -> put(spanned, Bytes.EMPTY, "a", "z"));
+
+            // The other space gets a quarter of the load, so it would split later.
+            await(
+                    "a split of the other space",
+                    () -> {
+                        Stream.of(spanned, spanned, spanned, spanned, control).forEach(ShardsTest::readHotKeys);
+                        return spaces.awaitStatus("control", _ -> true).shards();
+                    },
+                    shards -> shards.size() > 1);
+
+            assertThat(spaces.awaitStatus("spanned", _ -> true).shards()).hasSize(1);
+        }
+    }
+
+    private static void readHotKeys(Store store) {
+        IntStream.range(0, 200)
+                .forEach(i -> HttpException.unless(store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
     }
 }

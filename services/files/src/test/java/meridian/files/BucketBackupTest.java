@@ -57,7 +57,7 @@ class BucketBackupTest {
     @Test
     void versions_markers_parts_and_locks_survive_also_a_repeated_restore() throws Exception {
         s3.createBucket(b -> b.bucket("docs").objectLockEnabledForBucket(true));
-        IntStream.of(0, 100, 1_100_000).forEach(size -> put("docs", "a", size));
+        IntStream.of(0, 100, 1000, 1_100_000).forEach(size -> put("docs", "a", size));
         s3.deleteObject(b -> b.bucket("docs").key("a"));
         String upload = s3.createMultipartUpload(
                         b -> b.bucket("docs").key("parts").objectLockLegalHoldStatus("ON"))

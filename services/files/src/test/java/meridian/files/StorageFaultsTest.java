@@ -123,7 +123,7 @@ class StorageFaultsTest extends WithFiles {
     private void step(ObjectStore objects, SeededRandomness random) throws IOException {
         ObjectName name = KEY.with("k" + random.nextInt(3));
         Bytes body = Bytes.wrap(FilesFixture.bytes(
-                random.pick(List.of(0, 100, 20_000, ChunkId.CHUNK_BYTES, 600_000)), random.nextLong()));
+                random.pick(List.of(0, 100, 1000, 20_000, ChunkId.CHUNK_BYTES, 600_000)), random.nextLong()));
         List<String> some = model.isEmpty() ? List.of() : random.pick(List.copyOf(model.keySet()));
         switch (random.nextInt(some.isEmpty() ? 3 : 8)) {
             case 0 -> put(objects, name, body, random.chance(0.5) ? this::upkeep : () -> {});

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.command.HttpJson;
@@ -35,6 +36,7 @@ import meridian.store.Store;
 import meridian.store.Transaction;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -42,6 +44,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
@@ -455,6 +458,32 @@ class KafkaTest {
                         .length())
                 .isGreaterThan(4_200_000);
         commands.done("kafka changes delete blobs");
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(240)
+    void a_feed_without_changes_stores_its_position_when_other_keys_change() {
+        commands.done("kafka changes create quiet --from-keys quiet/");
+        try (Admin admin = Admin.create(anonymous())) {
+            Supplier<Long> position = () -> {
+                cluster.node(0).store().transact(put(Bytes.utf8("other"), "")).join();
+                return admin
+                        .listConsumerGroupOffsets("meridian-quiet")
+                        .partitionsToOffsetAndMetadata()
+                        .toCompletionStage()
+                        .toCompletableFuture()
+                        .join()
+                        .values()
+                        .stream()
+                        .mapToLong(OffsetAndMetadata::offset)
+                        .sum();
+            };
+            long first = await("a position", position, stored -> stored > 0);
+
+            Await.until("a later position", Duration.ofMinutes(2), () -> position.get() > first);
+        }
+        commands.done("kafka changes delete quiet");
     }
 
     private static Transaction put(Bytes key, String value) {

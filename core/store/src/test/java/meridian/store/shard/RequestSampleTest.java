@@ -46,4 +46,14 @@ class RequestSampleTest {
         assertThat(median(_ -> new KeyRange(key(random.nextInt(1000)), key(2000))))
                 .isEmpty();
     }
+
+    @Test
+    void requests_span_only_the_keys_within_them() {
+        RequestSample sample = new RequestSample();
+        IntStream.range(0, 10_000)
+                .forEach(_ -> sample.add(() -> List.of(KeyRange.single(key(10)), KeyRange.single(key(20)))));
+
+        assertThat(IntStream.of(10, 11, 20, 21).filter(i -> sample.mostlySpan(key(i))))
+                .containsExactly(11, 20);
+    }
 }

@@ -136,4 +136,38 @@ class LargeStateTest {
                 .isInstanceOf(UncheckedIOException.class);
         assertThatThrownBy(() -> new MachineFixture(folder)).isInstanceOf(DamagedData.class);
     }
+
+    @Test
+    void a_shard_has_no_size_left_after_a_large_delete_of_keys_with_several_versions() {
+        try (MachineFixture store = MachineFixture.shard(folder, KeyRange.ALL, List.of())) {
+            fill(store, 9);
+            fill(store, 5);
+            store.machine().persist();
+            long deleted = MachineFixture.revision(
+                    store.transact(Transaction.of(new Operation.Delete(KeyRange.prefix(bytes("0")), false))));
+
+            value(store.number(new StoreCommand.Compact(deleted)));
+
+            awaitDisk(store, bytes -> bytes < MIB);
+            assertThat(store.machine().size()).hasValue(0);
+        }
+    }
+
+    @Test
+    void a_range_has_the_newest_values_where_runs_of_adjacent_rows_are_interrupted() {
+        try (MachineFixture store = new MachineFixture(folder)) {
+            fill(store, 1);
+            random.ints(100, 0, 1024)
+                    .forEach(i -> value(store.transact(
+                            Transaction.of(Operation.Put.of(bytes("%06d".formatted(i)), bytes("new"))))));
+
+            try (View view = store.machine().view()) {
+                assertThat(value(view.read(RangeQuery.of(KeyRange.ALL))).keyValues())
+                        .isEqualTo(IntStream.range(0, 1024)
+                                .mapToObj(i ->
+                                        view.get(bytes("%06d".formatted(i))).orElseThrow())
+                                .toList());
+            }
+        }
+    }
 }
