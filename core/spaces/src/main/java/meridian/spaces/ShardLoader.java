@@ -1,11 +1,14 @@
 package meridian.spaces;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import meridian.base.Disk;
 import meridian.component.BackupSource;
 import meridian.component.NodeContext;
+import meridian.raft.Failures;
+import meridian.server.Refusal;
 import meridian.store.state.StoreMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,13 +24,23 @@ record ShardLoader(SystemGroup first, NodeContext node) {
                 && node.environment().disk().exists(SpaceBackup.placed(space, group, node));
     }
 
-    /** Loads this node's groups. Returns false if they are not placed yet. */
+    /** Loads this node's groups. Returns false if they are not placed yet, and throws at the end if one has failed. */
     boolean loadAll(BackupSource.Sections backup) {
         Catalogue catalogue = first.catalogue();
+        List<Refusal> failures = new ArrayList<>();
         for (Group group : catalogue.assigned()) {
-            if (isMissing(catalogue.spaceOf(group), group)) {
-                load(catalogue.spaceOf(group), group.number(), backup);
+            Space space = catalogue.spaceOf(group);
+            try {
+                if (isMissing(space, group)) {
+                    load(space, group.number(), backup);
+                }
+            } catch (RuntimeException e) {
+                failures.add(new Refusal(
+                        "shard " + group.number() + " of space " + space.name() + ": " + Failures.message(e)));
             }
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
         }
         return SpaceBackup.pending(catalogue, node).isEmpty();
     }

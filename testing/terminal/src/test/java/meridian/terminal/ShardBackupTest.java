@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -400,6 +402,28 @@ class ShardBackupTest {
             });
 
             repository.verify(repository.manifest(repository.find("")).item(SpaceBackup.KIND, "bank"), _ -> {});
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_damaged_shard_is_named_and_does_not_keep_other_spaces_from_being_restored() {
+        try (TestCluster cluster = start(1, ONE_COPY)) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            fill(store(cluster, "bank"), 500, 1);
+            commands.done("space create later --sharded" + ONE_COPY);
+            commands.done("kv put key intact --space later");
+            commands.done("backup now");
+        }
+        ClusterCommands commands = restore(1);
+        disk.delete(Collections.max(disk.walk(safe.resolve("packs")), Comparator.comparingLong(disk::size)));
+
+        try (TestCluster _ = TestCluster.open(home, COMPONENTS)) {
+            commands.until("backup status", "of space bank");
+            commands.until("kv get key --space later", "intact");
+
+            commands.done("space delete bank --yes");
+            commands.done("status --wait 60");
         }
     }
 }
