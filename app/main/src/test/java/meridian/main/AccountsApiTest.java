@@ -109,6 +109,7 @@ class AccountsApiTest {
         commands.done("role create idle");
 
         assertThat(commands.fails("role grant idle read a --on topics")).contains("the kinds are", "topic,");
+        assertThat(commands.fails("role grant idle read a --space bank")).contains("--on space:NAME");
         assertThat(commands.fails("role grant idle admin a")).contains("Keys support only");
         assertThat(commands.fails("role grant idle own a")).contains("read, write, readwrite or admin");
         assertThat(commands.fails("role revoke idle a")).contains("no grant for exactly this");

@@ -152,6 +152,9 @@ public final class ApiCommand<Q, R> extends RemoteCommand {
 
     @Override
     protected void run(ClusterConnection cluster) {
+        if (line.getParseResult().hasMatchedOption("--space")) {
+            throw new Failure("--space has no effect on this command. A grant names a space with --on space:NAME.");
+        }
         Q request = request();
         before.accept(request);
         after.accept(request, call.send(cluster, request));
