@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -238,7 +237,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     @Override
     public Xml repair() {
         Xml result = new Xml("RepairResult");
-        for (ClusterMember member : members()) {
+        requireCurrent();
+        for (ClusterMember member : upkeep.holders()) {
             Xml entry = result.child("Node").add("Name", member.node());
             try {
                 ChunkRepair.Report report = upkeep.repair(member).get();
@@ -290,12 +290,14 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                     port + failed.get() + ": replace the disk"
                             + (bad > 0 ? "; " + bad + " chunks are missing or damaged" : ""));
         }
-        Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
+        List<String> down = upkeep.holders().stream()
+                .filter(member -> !member.isAlive())
+                .map(member -> member.node().name())
+                .toList();
         if (!down.isEmpty()) {
             return new ComponentStatus(
                     ComponentStatus.State.DEGRADED,
-                    port + "the replicas on "
-                            + Formats.list(down.stream().map(NodeId::name).toList()) + " are unavailable");
+                    port + "the replicas on " + Formats.list(down) + " are unavailable");
         }
         return upkeep.isRepaired() && !upkeep.hasUnreportedGaps()
                 ? new ComponentStatus(

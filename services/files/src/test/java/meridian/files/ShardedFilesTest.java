@@ -57,6 +57,8 @@ class ShardedFilesTest {
                         && Collections.min(counts) > OBJECTS / 2);
         cluster.stop(1);
         await(Collections.nCopies(3, (long) OBJECTS), () -> objects(0, 2, 3));
+        commands.done("files repair");
+        commands.until("status", "files +ready");
 
         commands.done("files sync s3://box " + cluster.home().resolve("down"));
         for (int i = 0; i < OBJECTS; i++) {

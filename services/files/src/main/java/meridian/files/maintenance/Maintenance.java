@@ -149,6 +149,15 @@ public final class Maintenance {
                 .toList();
     }
 
+    /** Returns the members whose replicas count. A lost one does not, if enough others are there to replace it. */
+    public List<ClusterMember> holders() {
+        List<ClusterMember> all = members();
+        boolean replaceable = all.stream().filter(member -> !member.draining()).count() >= ChunkPlacement.REPLICAS;
+        return all.stream()
+                .filter(member -> member.isAlive() || !member.draining() || !replaceable)
+                .toList();
+    }
+
     private Epoch epoch() {
         return new Epoch(
                 members().stream()
@@ -165,7 +174,9 @@ public final class Maintenance {
 
     /** Whether a member has missed a chunk from this node and has not been notified yet. */
     public boolean hasUnreportedGaps() {
-        return !Collections.disjoint(objects.blobs().lagging(), cluster.nodes(_ -> true));
+        return !Collections.disjoint(
+                objects.blobs().lagging(),
+                holders().stream().map(ClusterMember::node).toList());
     }
 
     private void repairPass() {
