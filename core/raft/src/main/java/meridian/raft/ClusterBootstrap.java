@@ -142,7 +142,9 @@ final class ClusterBootstrap {
     List<Member> decide() throws InterruptedException {
         return switch (verdict()) {
             case Verdict.Found(List<Member> all) -> {
-                LOG.info("Bootstrapping the cluster with {}", all);
+                LOG.info(
+                        "Starting a new Raft group with {}",
+                        all.stream().map(Member::node).toList());
                 disk.replace(founders, encode(all));
                 belongsTo(all);
                 yield all;
@@ -186,12 +188,11 @@ final class ClusterBootstrap {
     }
 
     private void responded(Outcome<List<Member>> outcome) {
-        String now =
-                switch (outcome) {
-                    case Outcome.Applied<List<Member>> _ -> "";
-                    case Outcome.NotApplied<List<Member>>(var _, String message) -> message;
-                    case Outcome.Unknown<List<Member>>(String message) -> message;
-                };
+        String now = switch (outcome) {
+            case Outcome.Applied<List<Member>> _ -> "";
+            case Outcome.NotApplied<List<Member>>(var _, String message) -> message;
+            case Outcome.Unknown<List<Member>>(String message) -> message;
+        };
         if (!now.isEmpty() && !now.equals(refusal)) {
             LOG.info("{} is waiting to join the cluster: {}", transport.self(), now);
         }

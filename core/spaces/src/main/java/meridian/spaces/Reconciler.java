@@ -77,7 +77,11 @@ final class Reconciler {
         }
         // Waiting behind a stalled lock would hold up the shard's other transactions.
         if (!sealed && entry.isRetiring() && !recovery.isStalled()) {
-            LOG.info("Sealing shard {} to replace it with {}", number, entry.children());
+            LOG.info(
+                    "Sealing shard {} to {} it into {}",
+                    number,
+                    entry.children().size() == 1 ? "merge" : "split",
+                    entry.children());
             return context.admin().seal(number);
         }
         Store.Members members = members();

@@ -63,6 +63,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final ProgressRpc census;
     private final SystemGroup first;
     private final GroupHost host;
+    private final NewShards newShards;
     private final SpaceVerifier verifier;
     private final Checkpoints checkpoints;
     private final CatalogueChanges changes;
@@ -79,6 +80,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 () -> node.cluster().nodes(ClusterMember::draining),
                 () -> node.cluster().nodes(member -> node.cluster().isDeadFor(member.node(), config.replaceAfter())));
         this.node = node;
+        this.newShards = new NewShards(node.environment().ticker());
         Router router = new Router(
                 first.control(),
                 new Memo<>(first::catalogue, Catalogue::layout),
@@ -381,10 +383,13 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     private SpacesStatus overview() {
+        SpaceHealth health = host.health();
+        Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
         return new SpacesStatus(
                 host,
-                host.health(),
-                node.cluster().nodes(ClusterMember::isAlive),
+                health,
+                alive,
+                newShards.find(health.catalogue(), alive),
                 node.access().state().enabled());
     }
 

@@ -21,9 +21,10 @@ import meridian.store.shard.GroupReport;
 /**
  * This node's view of whether all spaces work.
  *
+ * @param starting see {@link NewShards}
  * @param hidesNames whether to count spaces instead of naming them, because the status needs no login
  */
-record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, boolean hidesNames) {
+record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, Set<Integer> starting, boolean hidesNames) {
     private Optional<Replicator.Status> group(Space space) {
         return host.space(space.number()).map(open -> open.store().group());
     }
@@ -35,18 +36,21 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, boole
                 .toList();
     }
 
+    private Stream<Group> started(Space space) {
+        return health.serving(space).stream().filter(shard -> !starting.contains(shard.number()));
+    }
+
     List<String> leaderless() {
         return names(space -> space.isEverywhere()
                 ? group(space).flatMap(Replicator.Status::leader).isEmpty()
-                : health.serving(space).stream()
-                        .anyMatch(shard -> health.leader(shard.number()).isEmpty()));
+                : started(space).anyMatch(shard -> health.leader(shard.number()).isEmpty()));
     }
 
     /** Those in which a voter is down, or has no replica. */
     List<String> underReplicated() {
         return names(space -> space.isEverywhere()
                 ? !voters(space).allMatch(alive::contains)
-                : health.serving(space).stream()
+                : started(space)
                         .anyMatch(shard -> health.leader(shard.number())
                                 .filter(leader -> leader.members().stream()
                                         .anyMatch(member -> !member.learner()
@@ -118,6 +122,11 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, boole
                 .or(() -> Optional.of(new ComponentStatus(
                                 ComponentStatus.State.DEGRADED, "failed to reconcile group " + errors()))
                         .filter(_ -> !host.errors().isEmpty()))
+                .or(() -> listing(
+                        ComponentStatus.State.SYNCING,
+                        "splitting or merging ",
+                        names(space ->
+                                started(space).count() < health.serving(space).size())))
                 .or(() -> listing(ComponentStatus.State.READY, "", names(_ -> true)));
     }
 

@@ -10,15 +10,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
+import meridian.component.ComponentStatus;
 import meridian.component.HttpException;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.store.KeyValue;
@@ -303,5 +307,28 @@ class ShardsTest {
     private static void readHotKeys(Store store) {
         IntStream.range(0, 200)
                 .forEach(i -> HttpException.unless(store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("hot/" + i))))));
+    }
+
+    @Test
+    void the_status_stays_healthy_during_a_split() {
+        try (TestCluster cluster = nodes(3).start()) {
+            TestSpaces spaces = new TestSpaces(cluster, 0);
+            primed(spaces.create(sharded("bank")));
+            Supplier<ComponentStatus> status =
+                    () -> ((RunningSpaces) spaces.api()).status().orElseThrow();
+            await(ComponentStatus.State.READY, () -> status.get().state());
+
+            split(spaces, "bank", Bytes.utf8("m"));
+
+            Set<ComponentStatus> seen = new HashSet<>();
+            await(
+                    "two settled shards",
+                    () -> {
+                        seen.add(status.get());
+                        return shards(cluster);
+                    },
+                    shards -> shards.size() == 2 && shards.stream().allMatch(ShardsTest::isSettled));
+            assertThat(seen).allMatch(ComponentStatus::isHealthy);
+        }
     }
 }
