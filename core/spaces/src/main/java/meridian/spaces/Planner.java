@@ -143,8 +143,7 @@ final class Planner {
                             .filter(group -> !group.isRetiring())
                             .toList();
                     // More shards than that would not spread the load any further.
-                    // Nor would any in the space of the objects, where each write also uses its bucket's row.
-                    long limit = shards.size() < catalogue.sites().size() && !space.isInternal()
+                    long limit = shards.size() < catalogue.sites().size() && gainsFromShards(space)
                             ? config.splitSize() / EARLY_SPLIT
                             : config.splitSize();
                     return shards.stream()
@@ -155,11 +154,15 @@ final class Planner {
                 .toList();
     }
 
+    /** More shards make the space of the objects slower, because each of its writes also uses the row of a bucket. */
+    private static boolean gainsFromShards(Space space) {
+        return space.replication().sharded() && !space.isInternal();
+    }
+
     /** Returns the shards that should be split because of their load. More busy shards than nodes would only cost throughput. */
     List<Group> overloaded(Catalogue catalogue) {
         Map<Integer, List<Group>> busy = catalogue.assigned().stream()
-                .filter(group -> loads.level(group) > 0
-                        && catalogue.spaceOf(group).replication().sharded())
+                .filter(group -> loads.level(group) > 0 && gainsFromShards(catalogue.spaceOf(group)))
                 .collect(Collectors.groupingBy(Group::space, TreeMap::new, Collectors.toList()));
         return busy.values().stream()
                 .filter(shards -> shards.size() < catalogue.sites().size())

@@ -128,4 +128,18 @@ class LargeClusterTest {
         return new SpaceLimits(ModelCluster.CONFIG, catalogue)
                 .problems(new SpaceHealth(catalogue, Map.of())).stream().map(Problem::title);
     }
+
+    @Test
+    void the_space_of_the_objects_does_not_split_early() {
+        assertThat(earlySplits("orders")).hasSize(1);
+        assertThat(earlySplits(Spaces.INTERNAL + "files")).isEmpty();
+    }
+
+    private static List<Group> earlySplits(String space) {
+        ModelCluster cluster = new ModelCluster(4, 1, space);
+        settle(cluster);
+        return cluster.planner.oversized(new SpaceHealth(
+                cluster.catalogue,
+                cluster.running.values().iterator().next().reports.received()));
+    }
 }

@@ -65,7 +65,7 @@ final class ModelCluster {
 
     private final Simulation simulation = new Simulation(1);
     private final SeededRandomness random = simulation.fork();
-    private final Planner planner = new Planner(CONFIG, simulation.ticker());
+    final Planner planner = new Planner(CONFIG, simulation.ticker());
     private final List<Site> sites;
     private final Set<NodeId> members;
 
@@ -73,6 +73,10 @@ final class ModelCluster {
     private final Set<Integer> reconciling = new TreeSet<>();
 
     ModelCluster(int nodes, int shards) {
+        this(nodes, shards, "s");
+    }
+
+    ModelCluster(int nodes, int shards, String name) {
         sites = IntStream.range(0, nodes)
                 .mapToObj(i -> new Site(new NodeId("n%03d".formatted(i)), "r" + i % REGIONS, "z" + i % 3))
                 .toList();
@@ -80,7 +84,7 @@ final class ModelCluster {
         sites.forEach(site -> running.put(site.node(), new Node(site.node())));
         Space space = new Space(
                 1,
-                "s",
+                name,
                 "r0",
                 Survival.REGION,
                 0,
