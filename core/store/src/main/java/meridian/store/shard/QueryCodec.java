@@ -112,7 +112,7 @@ final class QueryCodec {
         switch (query) {
             case Query.Range(RangeQuery range) -> TransactionCodec.writeQuery(out.u8(1), range);
             case Query.First(KeyRange range, int limit, long revision, boolean keysOnly) ->
-                RANGE.write(out.u8(2), range).varint(limit).varint(revision).bool(keysOnly);
+                RANGE.write(out.u8(keysOnly ? 14 : 2), range).varint(limit).varint(revision);
             case Query.Evaluate(Part part) -> part.write(out.u8(3));
             case Query.Changes poll ->
                 RANGE.write(out.u8(4), poll.range())
@@ -141,7 +141,7 @@ final class QueryCodec {
         int tag = in.u8();
         return switch (tag) {
             case 1 -> new Query.Range(TransactionCodec.readQuery(in));
-            case 2 -> new Query.First(RANGE.read(in), in.number(), in.varint(), in.bool());
+            case 2, 14 -> new Query.First(RANGE.read(in), in.number(), in.varint(), tag == 14);
             case 3 -> new Query.Evaluate(Part.read(in));
             case 4 -> new Query.Changes(RANGE.read(in), in.varint(), in.bool(), in.number(), in.varint());
             case 5 ->
