@@ -469,7 +469,7 @@ class KafkaTest {
             Supplier<Long> position = () -> {
                 cluster.node(0).store().transact(put(Bytes.utf8("other"), "")).join();
                 return admin
-                        .listConsumerGroupOffsets("meridian-quiet")
+                        .listConsumerGroupOffsets("meridian-changes-quiet")
                         .partitionsToOffsetAndMetadata()
                         .toCompletionStage()
                         .toCompletableFuture()
