@@ -184,7 +184,10 @@ public final class Database {
 
     /** Flushes all memtables atomically across families. Blocks; writes continue. */
     public void flush() {
-        flush(true);
+        // While an earlier flush is under way, RocksDB may return as soon as that one has ended.
+        do {
+            flush(true);
+        } while (property("rocksdb.num-immutable-mem-table") > 0);
     }
 
     private void flush(boolean waits) {
@@ -211,6 +214,8 @@ public final class Database {
 
     /** Links all files, as they are now, into a folder that must not exist yet. */
     public void checkpoint(Path target) {
+        // The checkpoint's own flush can return too early as well.
+        flush();
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             checkpoint.createCheckpoint(target.toString());
         } catch (RocksDBException e) {
