@@ -187,4 +187,9 @@ class AccountsApiTest {
             assertThat(small.node(0).access().state().user("eve")).isEmpty();
         }
     }
+
+    @Test
+    void a_resource_that_is_in_no_space_refuses_the_option() {
+        assertThat(commands.fails("role create cashier --space bank")).contains("--space has no effect");
+    }
 }

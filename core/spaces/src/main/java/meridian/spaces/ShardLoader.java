@@ -35,6 +35,7 @@ record ShardLoader(SystemGroup first, NodeContext node) {
                     load(space, group.number(), backup);
                 }
             } catch (RuntimeException e) {
+                LOG.debug("Failed to restore group {}", group.number(), e);
                 failures.add(new Refusal(
                         "shard " + group.number() + " of space " + space.name() + ": " + Failures.message(e)));
             }

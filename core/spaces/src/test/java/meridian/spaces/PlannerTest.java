@@ -83,9 +83,13 @@ class PlannerTest {
 
     /** On the first three nodes, with the sizes that splits leave. */
     private void create(int shards, int regions) {
+        create("s", shards, regions);
+    }
+
+    private void create(String name, int shards, int regions) {
         catalogue = catalogue.with(new Space(
                 1,
-                "s",
+                name,
                 "r0",
                 regions == 1 ? Survival.ZONE : Survival.REGION,
                 0,
@@ -279,5 +283,16 @@ class PlannerTest {
         assertThat(new SpaceLimits(ModelCluster.CONFIG, catalogue).problems(new SpaceHealth(catalogue, census())))
                 .anyMatch(
                         problem -> !problem.isAdvice() && problem.text().contains("would exceed spaces.replicas-max"));
+    }
+
+    @Test
+    void a_busy_shard_of_an_internal_space_is_not_split() {
+        grow(3, 1);
+        create(Spaces.INTERNAL + "files", 1, 1);
+        requests.put(2, 2000L);
+
+        settle();
+
+        assertThat(planner.overloaded(catalogue)).isEmpty();
     }
 }

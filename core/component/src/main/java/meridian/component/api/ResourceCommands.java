@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ public final class ResourceCommands<T> {
     private Created<T> created = (_, _, _, _) -> {};
     private BiFunction<String, Remote, String> naming = (name, _) -> name;
 
+    private boolean usesSpace;
     private BiPredicate<Map<String, Object>, Boolean> needsSecret = (_, _) -> false;
 
     /** Prints something about a new resource. */
@@ -145,9 +147,10 @@ public final class ResourceCommands<T> {
         return this;
     }
 
-    /** Derives the resource's name from the argument and the other options. */
+    /** Derives the resource's name from the argument and {@code --space}, which is otherwise refused. */
     public ResourceCommands<T> naming(BiFunction<String, Remote, String> name) {
         naming = name;
+        usesSpace = true;
         return this;
     }
 
@@ -176,6 +179,7 @@ public final class ResourceCommands<T> {
         return CommandEntry.of(verb, () -> {
                     Derived built = command.get();
                     CommandLine line = new CommandLine(built);
+                    built.hasSpace = () -> line.getParseResult().hasMatchedOption("--space");
                     built.configure(line.getCommandSpec());
                     String start = group + " " + verb + (verb.equals("list") ? "" : " " + example);
                     ApiCommand.describe(
@@ -214,6 +218,8 @@ public final class ResourceCommands<T> {
     }
 
     private abstract class Derived extends RemoteCommand {
+        BooleanSupplier hasSpace = () -> false;
+
         /** Adds the arguments that annotations cannot declare. */
         void configure(CommandSpec command) {}
 
@@ -221,6 +227,9 @@ public final class ResourceCommands<T> {
 
         @Override
         protected final void run(ClusterConnection cluster) {
+            if (hasSpace.getAsBoolean() && !usesSpace) {
+                throw new Failure("--space has no effect on this command.");
+            }
             run(new ResourceClient<>(kind, cluster));
         }
     }

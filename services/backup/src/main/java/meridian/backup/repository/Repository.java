@@ -190,7 +190,6 @@ public record Repository(RemoteStorage storage, Encryption encryption) {
     }
 
     public Manifest manifest(Backup backup) {
-
         return findManifest(backup).orElseThrow(() -> damaged(backup.file()));
     }
 
