@@ -2,8 +2,11 @@ package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.store.KeyValue;
@@ -23,6 +26,10 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
     private final SeededRandomness randomness;
     private final WatchQuery template;
     private final List<Part> parts = new ArrayList<>();
+
+    /** As in etcd, a node no longer has the previous values of the revision at which it is compacted. */
+    private final Set<Long> withoutPrevious = new HashSet<>();
+
     private @Nullable Watcher watcher;
     private @Nullable NodeId node;
     private long turn;
@@ -87,6 +94,13 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         polling = false;
         Watcher.Batch batch = current.poll((int) randomness.between(1, 600));
         world.simulation().note("watch " + template.range() + " at " + node + " tells " + batch);
+        long compacted =
+                world.store(Objects.requireNonNull(node)).orElseThrow().status().compactedRevision();
+        List<WatchEvent> oldest =
+                batch.events().stream().filter(it -> it.revision() == compacted).toList();
+        if (!oldest.isEmpty() && oldest.stream().allMatch(it -> it.previous().isEmpty())) {
+            withoutPrevious.add(compacted);
+        }
         parts.getLast()
                 .batches()
                 .add(new WatchChecker.Batch<>(
@@ -150,7 +164,9 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         return truth.events().stream()
                 .filter(it -> template.range().contains(it.keyValue().key()))
                 .filter(it -> it.kind() == WatchEvent.Kind.PUT ? template.withPuts() : template.withDeletes())
-                .map(it -> template.withPrevious() ? it : new WatchEvent(it.kind(), it.keyValue(), Optional.empty()))
+                .map(it -> template.withPrevious() && !withoutPrevious.contains(it.revision())
+                        ? it
+                        : new WatchEvent(it.kind(), it.keyValue(), Optional.empty()))
                 .map(SimulatedWatch::plain)
                 .toList();
     }
