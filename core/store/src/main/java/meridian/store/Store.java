@@ -189,19 +189,24 @@ public interface Store extends AutoCloseable {
         record ListAll() implements AlarmChange {}
     }
 
-    /** @param unstarted members that were added but have not joined yet */
-    record Members(List<Member> started, List<UnstartedMember> unstarted) {
+    /** @param added the members as they were added, also those that have joined since */
+    record Members(List<Member> started, List<UnstartedMember> added) {
         public Members {
             started = List.copyOf(started);
+            added = List.copyOf(added);
+        }
+
+        /** Returns the members that were added but have not joined yet. */
+        public List<UnstartedMember> unstarted() {
             List<Address> taken = started.stream().map(Member::peer).toList();
-            unstarted = unstarted.stream()
+            return added.stream()
                     .filter(member -> !taken.contains(member.peer()))
                     .toList();
         }
 
         public boolean has(Address peer) {
             return started.stream().anyMatch(member -> member.peer().equals(peer))
-                    || unstarted.stream().anyMatch(member -> member.peer().equals(peer));
+                    || added.stream().anyMatch(member -> member.peer().equals(peer));
         }
     }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import meridian.base.NodeId;
 import meridian.chaos.load.StoreClient;
@@ -67,17 +68,25 @@ public final class Operator implements AutoCloseable {
                 members -> members.stream().anyMatch(it -> it.getName().equals(node.name())));
     }
 
-    /** Returns when it is a voter. */
+    /** Returns when it has been a voter. A sixth voter may lose its vote again before anybody has seen it. */
     public void promote(NodeId node) {
+        AtomicBoolean confirmed = new AtomicBoolean();
         until(
                 node + " votes",
                 () -> member(node)
-                        .filter(Member::getIsLearner)
-                        .ifPresent(it -> within(ClusterGrpc.newBlockingStub(client.channel()))
-                                .memberPromote(MemberPromoteRequest.newBuilder()
-                                        .setID(it.getID())
-                                        .build())),
-                members -> members.stream().anyMatch(it -> it.getName().equals(node.name()) && !it.getIsLearner()));
+                        .filter(it -> it.getIsLearner() && !confirmed.get())
+                        .ifPresent(it -> confirmed.set(votes(
+                                node,
+                                within(ClusterGrpc.newBlockingStub(client.channel()))
+                                        .memberPromote(MemberPromoteRequest.newBuilder()
+                                                .setID(it.getID())
+                                                .build())
+                                        .getMembersList()))),
+                members -> confirmed.get() || votes(node, members));
+    }
+
+    private static boolean votes(NodeId node, List<Member> members) {
+        return members.stream().anyMatch(it -> it.getName().equals(node.name()) && !it.getIsLearner());
     }
 
     /** The contacted node must be the leader. Returns whether the change was confirmed. */

@@ -320,6 +320,11 @@ public final class TestCluster implements AutoCloseable {
 
     /** Adds a voter with the settings of a running node, and returns its number when it is ready. */
     public int add() {
+        return add(false);
+    }
+
+    /** Adds a voter or a learner, as {@link #add()} does. */
+    public int add(boolean asLearner) {
         int node = files.size();
         int template = Collections.min(running.keySet());
         try {
@@ -332,7 +337,7 @@ public final class TestCluster implements AutoCloseable {
             Reply<Store.Members> reply = node(template)
                     .store()
                     .addMember(new UnstartedMember(
-                            Address.parse(file.at("/peer/listen").asText()), false))
+                            Address.parse(file.at("/peer/listen").asText()), asLearner))
                     .join();
             if (!(reply instanceof Reply.Done<Store.Members>)) {
                 throw new AssertionError("Failed to add a member: " + reply);

@@ -85,7 +85,7 @@ public record ClusterService(Identity identity, int portShift) {
         if (!member.learner()) {
             throw EtcdErrors.because(EtcdErrors.NOT_A_LEARNER);
         }
-        if (!members.unstarted().contains(new UnstartedMember(peer, true))) {
+        if (!members.added().contains(new UnstartedMember(peer, true))) {
             throw EtcdErrors.because(EtcdErrors.NO_VOTE_LEFT);
         }
         return context.store()
