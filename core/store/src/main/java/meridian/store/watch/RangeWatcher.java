@@ -233,19 +233,25 @@ final class RangeWatcher implements Watcher {
             if (isOver() || segment.revision() < query.startRevision()) {
                 return;
             }
-            if (isLive() && queue.isEmpty()) {
-                position = Math.max(position, dispatched);
-            }
+            advanceIfIdle(dispatched);
             enqueue(segment);
             wake = wakes();
         }
         signal(wake);
     }
 
-    /** Everything up to the revision was not, and will not be, offered. */
-    void fallBehind(long revision) {
+    /** An idle watcher is not told of the revisions without events for it, and must not read them from the history later. */
+    private void advanceIfIdle(long dispatched) {
+        if (isLive() && queue.isEmpty()) {
+            position = Math.max(position, dispatched);
+        }
+    }
+
+    /** Nothing after {@code dispatched} and up to the revision will be offered. */
+    void fallBehind(long dispatched, long revision) {
         boolean wake;
         synchronized (this) {
+            advanceIfIdle(dispatched);
             emptyQueue();
             miss(revision);
             wake = wakes();

@@ -339,7 +339,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private void leap(long revision) {
         index.forEach(groups -> {
             for (WatcherGroup group : groups.values()) {
-                group.watchers().forEach(watcher -> watcher.fallBehind(revision));
+                group.watchers().forEach(watcher -> watcher.fallBehind(dispatched, revision));
             }
         });
         dispatched = revision;

@@ -529,4 +529,34 @@ class WatchHubTest {
     private static String[] expected(String key, int from, int to) {
         return IntStream.rangeClosed(from, to).mapToObj(i -> key + "@" + i).toArray(String[]::new);
     }
+
+    @Test
+    void after_a_very_large_revision_an_idle_watcher_reads_nothing_before_it() {
+        History tooLargeToShare = new History() {
+            @Override
+            public long revision() {
+                return history.revision();
+            }
+
+            @Override
+            public Reply<Watcher.Batch> changes(long from, KeyRange range, boolean withPrevious, int maxBytes) {
+                return range.equals(KeyRange.ALL)
+                        ? new Reply.Refused<>(new StoreError.TooManyEvents(from, Bytes.EMPTY))
+                        : history.changes(from, range, withPrevious, maxBytes);
+            }
+        };
+        hub = new WatchHub(tooLargeToShare, new SimulatedThreads(simulation), SMALL);
+        Watcher watcher = watch("a");
+        settle();
+        write("b");
+        write("b");
+        settle();
+        history.compact(3);
+
+        history.write("a");
+        hub.replaced();
+        settle();
+
+        assertThat(all(watcher)).containsExactly("a@4");
+    }
 }
