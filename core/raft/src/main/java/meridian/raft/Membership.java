@@ -31,7 +31,6 @@ import org.apache.ratis.server.RaftServer;
 final class Membership {
     private static final int NO_RESPONSE = 0;
 
-    private final RaftServer server;
     private final RaftServer.Division division;
     private final RaftConfig config;
     private final StateMachine machine;
@@ -42,14 +41,13 @@ final class Membership {
     private final Supplier<List<Member>> members;
 
     Membership(
-            RaftServer server,
             RaftServer.Division division,
             RaftConfig config,
             StateMachine machine,
             RetryLoop retries,
             ClusterBootstrap bootstrap,
             Transport transport) {
-        this.server = server;
+
         this.division = division;
         this.config = config;
         this.machine = machine;
@@ -171,12 +169,14 @@ final class Membership {
                 .setListenersInNewConf(peers(wanted, true))
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .build();
-        return submit(() -> server.setConfigurationAsync(new SetConfigurationRequest(
-                        client,
-                        server.getId(),
-                        division.getMemberId().getGroupId(),
-                        CallId.getAndIncrement(),
-                        arguments)))
+        return submit(() -> RatisPatches.setConfiguration(
+                        division,
+                        new SetConfigurationRequest(
+                                client,
+                                division.getId(),
+                                division.getMemberId().getGroupId(),
+                                CallId.getAndIncrement(),
+                                arguments)))
                 .thenApply(outcome -> outcome.map(ignored -> members()));
     }
 
@@ -243,33 +243,37 @@ final class Membership {
             return CompletableFuture.completedFuture(
                     Outcome.notApplied(Refusal.INVALID, "there is no member " + target + " with a vote"));
         }
-        return whenFree(() -> submit(() -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                        client,
-                        server.getId(),
-                        division.getMemberId().getGroupId(),
-                        CallId.getAndIncrement(),
-                        peer,
-                        config.timeouts().leader().toMillis()))))
+        return whenFree(() -> submit(() -> RatisPatches.transferLeadership(
+                        division,
+                        new TransferLeadershipRequest(
+                                client,
+                                division.getId(),
+                                division.getMemberId().getGroupId(),
+                                CallId.getAndIncrement(),
+                                peer,
+                                config.timeouts().leader().toMillis()))))
                 .thenApply(outcome -> outcome.map(ignored -> target));
     }
 
     /** Fails if another change is in progress. */
     private static CompletableFuture<Outcome<Boolean>> submit(Request request) {
+        CompletableFuture<RaftClientReply> sent;
         try {
-            return request.send().handle((reply, failure) -> {
-                Throwable problem = failure == null ? reply.getException() : Failures.cause(failure);
-                if (RatisPatches.isBusy(problem)) {
-                    throw new CompletionException(problem);
-                } else if (failure != null) {
-                    return Outcome.unknown(Failures.message(failure));
-                }
-                return reply.isSuccess()
-                        ? Outcome.applied(true)
-                        : Outcome.notApplied(Refusal.LEADER_CHANGED, String.valueOf(problem));
-            });
-        } catch (IOException e) {
-            return CompletableFuture.completedFuture(Outcome.notApplied(Refusal.LEADER_CHANGED, Failures.message(e)));
+            sent = request.send();
+        } catch (IOException | RuntimeException e) {
+            sent = CompletableFuture.failedFuture(e);
         }
+        return sent.handle((reply, failure) -> {
+            Throwable problem = failure == null ? reply.getException() : Failures.cause(failure);
+            if (RatisPatches.isBusy(problem)) {
+                throw new CompletionException(problem);
+            } else if (failure != null) {
+                return Outcome.unknown(Failures.message(failure));
+            }
+            return reply.isSuccess()
+                    ? Outcome.applied(true)
+                    : Outcome.notApplied(Refusal.LEADER_CHANGED, String.valueOf(problem));
+        });
     }
 
     private interface Request {

@@ -153,7 +153,7 @@ public final class RatisReplicator implements Replicator {
         this.leaderCheck = new LeaderCheck(division, transport, config, lease, ticker, this::after);
         this.failover = new FastFailover(server, division, transport);
         this.retries = new RetryLoop(timer, ticker, config.timeouts().leader());
-        this.membership = new Membership(server, division, config, machine, retries, bootstrap, transport);
+        this.membership = new Membership(division, config, machine, retries, bootstrap, transport);
         this.batcher = new CommandBatcher(config.limits(), config.timeouts(), ticker, this::after, this::send);
         this.barriers = new SharedRound<>(ticker, this::after, () -> retries.on(this::readIndex));
         this.readExpiry = onDemand(EXPIRY_PERIOD, () -> applied.expire(ticker.nanos()));

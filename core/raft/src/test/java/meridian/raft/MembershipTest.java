@@ -1,6 +1,7 @@
 package meridian.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Membership changes. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -218,6 +221,28 @@ class MembershipTest {
                     .isInstanceOf(Outcome.Applied.class);
             Cluster.await("it gives up", () -> !cluster.failures.isEmpty());
             assertThat(cluster.failures).containsOnly(name + " was removed from the cluster");
+        }
+    }
+
+    /** A leader that has removed itself closes while it holds its monitor. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_leader_closes_while_a_transfer_or_a_change_waits_for_its_monitor(boolean transfer) {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            cluster.write(cluster.leader(), "one");
+            RatisReplicator leader = cluster.leader().replicator;
+            NodeId other = cluster.follower().member.node();
+            Runnable request = transfer
+                    ? () -> leader.transferLeadership(other)
+                    : () -> leader.change(new Replicator.MemberChange.Remove(other));
+
+            assertTimeoutPreemptively(Duration.ofSeconds(30), () -> {
+                synchronized (leader.division) {
+                    Thread caller = Thread.ofPlatform().start(request);
+                    Cluster.await("the request waits", () -> caller.getState() != Thread.State.RUNNABLE);
+                    leader.division.close();
+                }
+            });
         }
     }
 

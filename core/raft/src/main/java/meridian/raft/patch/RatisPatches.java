@@ -5,15 +5,20 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import meridian.base.Disk;
 import meridian.server.PatchedLibrary;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.AdminRequests;
 import org.apache.ratis.server.impl.Elections;
 import org.apache.ratis.server.storage.AtomicMetadataFile;
 import org.apache.ratis.server.storage.ConfigurationFile;
@@ -56,6 +61,8 @@ import org.jspecify.annotations.Nullable;
  *       pauses its elections, and removes the order to shut down from the replies to a member that has missed its demotion.
  *   <li><b>Candidate or leader to follower.</b> An append waits for the election to end, which waits for votes that the same event loop must
  *       deliver. {@link DurableAppends#take} moves such an append to another thread.
+ *   <li><b>A leader that removes itself.</b> It closes under the monitor and waits for its executor, where a request may be waiting for
+ *       the monitor. {@link #setConfiguration} and {@link #transferLeadership} do not use that executor.
  *   <li><b>Snapshots.</b> A follower that has fetched a snapshot accepts no entries until the leader repeats its notification, which a
  *       new leader may never do. {@link SnapshotNotices} repeats it locally. Installing it while the log is being written would close
  *       the division, so it waits for {@link DurableAppends#written}. Our {@code PipelinedAppender} ends the notifications to a follower
@@ -66,7 +73,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>When Ratis changes</h2>
  *
- * The repairs rely on behaviour that Ratis does not promise, so {@link #check} refuses to start with another version. Three classes are in
+ * The repairs rely on behaviour that Ratis does not promise, so {@link #check} refuses to start with another version. Four classes are in
  * Ratis' own packages, where the compiler checks their access to its internals; only this package may use them. {@code docs/patches.md}
  * names the test that fails without each repair.
  */
@@ -115,6 +122,18 @@ public final class RatisPatches {
         return request.getInitializing() && leader.getRaftConf().getPeer(follower) != null
                 ? request.toBuilder().setInitializing(false).build()
                 : request;
+    }
+
+    /** Starts a membership change on the caller's thread. */
+    public static CompletableFuture<RaftClientReply> setConfiguration(
+            RaftServer.Division division, SetConfigurationRequest request) throws IOException {
+        return AdminRequests.submit(division, request);
+    }
+
+    /** Starts a leadership transfer on the caller's thread. */
+    public static CompletableFuture<RaftClientReply> transferLeadership(
+            RaftServer.Division division, TransferLeadershipRequest request) throws IOException {
+        return AdminRequests.submit(division, request);
     }
 
     /** Returns whether Ratis has refused a request only because a membership change is in progress. */
