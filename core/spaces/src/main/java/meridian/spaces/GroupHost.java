@@ -45,6 +45,9 @@ final class GroupHost {
 
     private static final Duration OPENING_MAX = Duration.ofSeconds(3);
 
+    /** A leadership transfer, and the reports of the old and the new leader, take at most this long. */
+    private static final Duration TRANSFER_MAX = Duration.ofSeconds(5);
+
     final ServedStores stores = new ServedStores();
 
     private final GroupContext context;
@@ -60,11 +63,12 @@ final class GroupHost {
     private final Set<Integer> absent = new HashSet<>();
 
     private final Set<Integer> deleted = new HashSet<>();
+    private final Map<Integer, Long> leaderLostAt = new ConcurrentHashMap<>();
     private final Reconciliation system;
     private CompletableFuture<?> announcement = DONE;
     private long reportedAt;
     private Map<NodeId, NodeState> routedBy = Map.of();
-    private Map<Integer, GroupReport> leaders = Map.of();
+    private volatile Map<Integer, GroupReport> leaders = Map.of();
     private volatile long changedAt;
 
     /** @param wake requests a step soon; does not block */
@@ -129,6 +133,11 @@ final class GroupHost {
     /** Returns the nodes' last reports. They cover only the groups that not all nodes have. */
     SpaceHealth health() {
         return new SpaceHealth(first.catalogue(), context.reports().received());
+    }
+
+    /** Returns whether a leader of the shard was reported in the last few seconds. */
+    boolean hadLeaderRecently(int number) {
+        return leaders.containsKey(number) || leaderLostAt.containsKey(number);
     }
 
     /** Returns why the last reconciliation of a group has failed. */
@@ -217,8 +226,13 @@ final class GroupHost {
         Map<NodeId, NodeState> received = context.reports().received();
         if (!received.equals(routedBy)) {
             routedBy = received;
-            leaders = new SpaceHealth(catalogue, received).leaders();
+            Map<Integer, GroupReport> next = new SpaceHealth(catalogue, received).leaders();
+            leaders.keySet().stream()
+                    .filter(number -> !next.containsKey(number))
+                    .forEach(number -> leaderLostAt.put(number, reportedAt));
+            leaders = next;
         }
+        leaderLostAt.values().removeIf(time -> reportedAt - time > TRANSFER_MAX.toNanos());
         Map<NodeId, Duration> measured = context.reports().peers().roundTrips();
         context.router()
                 .update(

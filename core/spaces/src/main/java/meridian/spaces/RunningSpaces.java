@@ -62,7 +62,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final PlacementJob placement;
     private final ProgressRpc census;
     private final SystemGroup first;
-    private final GroupHost host;
+    final GroupHost host;
     private final NewShards newShards;
     private final SpaceVerifier verifier;
     private final Checkpoints checkpoints;

@@ -43,7 +43,15 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, Set<I
     List<String> leaderless() {
         return names(space -> space.isEverywhere()
                 ? group(space).flatMap(Replicator.Status::leader).isEmpty()
-                : started(space).anyMatch(shard -> health.leader(shard.number()).isEmpty()));
+                : started(space)
+                        .anyMatch(shard -> health.leader(shard.number()).isEmpty() && !isChangingLeader(shard)));
+    }
+
+    /** After a leadership transfer, the old leader's report can arrive before the new one's. That is no fault. */
+    private boolean isChangingLeader(Group shard) {
+        return health.leader(shard.number()).isEmpty()
+                && host.hadLeaderRecently(shard.number())
+                && health.missingReplica(shard.number(), shard.voters()).isEmpty();
     }
 
     /** Those in which a voter is down, or has no replica. */
@@ -127,6 +135,10 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, Set<I
                         "splitting or merging ",
                         names(space ->
                                 started(space).count() < health.serving(space).size())))
+                .or(() -> listing(
+                        ComponentStatus.State.SYNCING,
+                        "changing a leader of ",
+                        names(space -> started(space).anyMatch(this::isChangingLeader))))
                 .or(() -> listing(ComponentStatus.State.READY, "", names(_ -> true)));
     }
 

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -22,6 +23,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
+import meridian.base.NodeId;
 import meridian.component.ComponentStatus;
 import meridian.component.HttpException;
 import meridian.protocol.CreateSpaceRequest;
@@ -33,6 +35,7 @@ import meridian.store.Store;
 import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
+import meridian.store.shard.GroupReport;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -328,6 +331,32 @@ class ShardsTest {
                         return shards(cluster);
                     },
                     shards -> shards.size() == 2 && shards.stream().allMatch(ShardsTest::isSettled));
+            assertThat(seen).allMatch(ComponentStatus::isHealthy);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void the_status_stays_healthy_while_the_leadership_of_a_shard_moves() {
+        try (TestCluster cluster = nodes(3).start()) {
+            TestSpaces spaces = new TestSpaces(cluster, 0);
+            primed(spaces.create(sharded("bank")));
+            RunningSpaces running = (RunningSpaces) spaces.api();
+            await(
+                    ComponentStatus.State.READY,
+                    () -> running.status().orElseThrow().state());
+            Store shard = running.host.group(2).orElseThrow().store();
+
+            Set<ComponentStatus> seen = new HashSet<>();
+            for (String name : List.of("n1", "n2", "n3", "n1", "n3", "n2", "n1")) {
+                NodeId target = new NodeId(name);
+                await(Optional.of(target), () -> {
+                    shard.transferLeadership(target).join();
+                    seen.add(running.status().orElseThrow());
+                    return running.host.health().leader(2).map(GroupReport::node);
+                });
+            }
+
             assertThat(seen).allMatch(ComponentStatus::isHealthy);
         }
     }
