@@ -8,7 +8,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -21,12 +20,6 @@ import org.junit.jupiter.api.Timeout;
         options = {"--only", "etcd,s3", "--key", "color=blue"},
         reset = true)
 class MeridianExtensionTest {
-    static {
-        System.setProperty(
-                "meridian.executable",
-                Path.of("..", "meridian").toAbsolutePath().toString());
-    }
-
     private static String etcd(MeridianNode node, String call, String json) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node.etcdEndpoint() + "/v3/kv/" + call))
                 .version(HttpClient.Version.HTTP_1_1)
