@@ -32,6 +32,14 @@ install_databases() {
   PATH=$PATH:$folder/usr/sbin:$folder/usr/bin
 }
 
+# install_flink: Apache's distribution of Flink and Java 17, for services/flow/src/test/stock-flink.
+install_flink() {
+  local folder=$PWD/target/conda/flink
+  export FLINK_HOME=$folder/pyflink FLINK_JAVA=/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)/bin/java
+  [ -d "$FLINK_HOME" ] || micromamba create -q -y --no-deps -p "$folder" -c conda-forge apache-flink-libraries=2.2.0
+  [ -x "$FLINK_JAVA" ] || $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq openjdk-17-jre-headless >/dev/null
+}
+
 # maven_with_packages FOLDER GOAL…: builds a project that depends on the Maven repository in $packages. What Maven has cached
 # from earlier packages has the same version, so it is deleted.
 maven_with_packages() {

@@ -14,7 +14,7 @@
   <properties>
     <!-- Flink's connector calls private methods of the producer, which later versions lack. -->
     <kafka.version>4.2.0</kafka.version>
-    <flink.version>2.3.0</flink.version>
+    <flink.version>2.2.1</flink.version>
     <debezium.version>3.7.1.Final</debezium.version>
     <hadoop.version>3.5.0</hadoop.version>
     <sbom.skip>false</sbom.skip>
@@ -47,6 +47,37 @@
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-model</artifactId>
+    </dependency>
+    <!-- Of these three it uses only S3Client. -->
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-s3</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-access</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-command</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
@@ -128,14 +159,8 @@
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
-      <artifactId>flink-sql-parquet</artifactId>
+      <artifactId>flink-parquet</artifactId>
       <version>${flink.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.hadoop</groupId>
@@ -232,15 +257,9 @@
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
-      <artifactId>flink-s3-fs-native</artifactId>
+      <artifactId>flink-statebackend-rocksdb</artifactId>
       <version>${flink.version}</version>
       <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
   </dependencies>
 
@@ -259,6 +278,25 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputFile>${project.build.directory}/libraries</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>downgrader</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>xyz.wagyourtail.jvmdowngrader</groupId>
+                  <artifactId>jvmdowngrader</artifactId>
+                  <version>2.0.1</version>
+                  <classifier>all</classifier>
+                  <destFileName>jvmdowngrader.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -51,12 +51,17 @@ public record ApiTokens(Clock clock, Randomness randomness) {
         return read(secret, access, clock);
     }
 
-    public static Tokens.Reading read(String secret, Access access, Clock clock) {
+    /** Returns the token with this secret, also if it has expired or access control is off. */
+    public static Optional<Access.Token> find(String secret, Access access) {
         Matcher spelled = SPELLING.matcher(secret);
         Optional<Access.Token> known = spelled.matches() ? access.token(spelled.group(1)) : Optional.empty();
-        return known.filter(_ -> access.enabled())
-                .filter(token ->
-                        MessageDigest.isEqual(token.hash().array(), hash(secret).array()))
+        return known.filter(token ->
+                MessageDigest.isEqual(token.hash().array(), hash(secret).array()));
+    }
+
+    public static Tokens.Reading read(String secret, Access access, Clock clock) {
+        return find(secret, access)
+                .filter(_ -> access.enabled())
                 .<Tokens.Reading>map(token -> token.content().hasEnded(clock.unixMillis())
                         ? new Tokens.Reading.Ended()
                         : new Tokens.Reading.Valid(new Caller.Token(

@@ -25,8 +25,11 @@ public interface Topics {
     /** Returns the ids of all topics, by name. A topic that was deleted and created again has a new id. */
     Map<String, String> list();
 
-    /** Creates a topic with one partition, unless it exists. */
-    void create(String topic, Map<String, String> settings);
+    /** Creates a topic, unless it exists. */
+    void create(String topic, int partitions, Map<String, String> settings);
+
+    /** Adds partitions to a topic, so that it has this many. */
+    void grow(String topic, int partitions);
 
     void delete(Collection<String> topics);
 

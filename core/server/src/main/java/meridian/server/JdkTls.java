@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * TLS contexts and key stores of the JDK's provider. Netty's builder is slow to start for this provider: its self-test loads
@@ -26,6 +29,13 @@ public final class JdkTls {
     /** A context that presents no certificate and trusts only the given ones. */
     public static SSLContext trusting(Collection<? extends Certificate> trusted) throws SSLException {
         return create(new KeyManager[0], trusted);
+    }
+
+    /** Returns the certificates that this JVM trusts by default. */
+    public static List<X509Certificate> defaultAuthorities() throws GeneralSecurityException {
+        TrustManagerFactory defaults = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        defaults.init((KeyStore) null);
+        return List.of(((X509TrustManager) defaults.getTrustManagers()[0]).getAcceptedIssuers());
     }
 
     /** A context that presents the identity's certificate and trusts only the given ones. */

@@ -16,6 +16,7 @@ import meridian.component.Buckets;
 import meridian.component.Formats;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
+import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
@@ -54,7 +55,7 @@ final class Attempt {
         this.fence = state.begin(deployed.deployment(), resources.node().links().self());
         this.names = new Names(deployed.name(), fence.epoch());
         this.account = ServiceAccount.of(resources.node(), deployed.name());
-        account.revokeTokens(fence.attempt());
+        account.revokeTokens(fence.attempt() - 1);
     }
 
     long number() {
@@ -97,7 +98,12 @@ final class Attempt {
         return new WorkerApi.Launch(
                 workers.prepare(deployed.name(), version.text(), jars, models),
                 version.plan(),
-                resources.environment(pipeline, login),
+                resources.environment(
+                        pipeline,
+                        login,
+                        version.cluster().isEmpty() && !isPackaged()
+                                ? resources.addresses().own()
+                                : resources.addresses().all()),
                 new WorkerApi.Attempt(
                         deployed.deployment().id(),
                         state.writerOf(deployed.deployment()),
@@ -183,18 +189,41 @@ final class Attempt {
         // The fence still holds after the listing, so none of them belongs to a newer attempt.
         unused.forEach(topic -> state.fenced(
                 fence,
-                txn -> Stream.of(topic, TOPIC_ID + topic)
+                txn -> state.marks(deployed.name()).keySet().stream()
+                        .filter(mark -> mark.startsWith(topic + "/") || mark.equals(TOPIC_ID + topic))
                         .forEach(mark -> state.mark(deployed.name(), mark).delete(txn))));
         resources.topics().delete(unused);
         wanted.forEach((topic, settings) -> {
+            int partitions = isOfSink(topic) ? deployed.parallelism() : 1;
             if (!existing.contains(topic)) {
-                resources.topics().create(topic, settings);
+                resources.topics().create(topic, partitions, settings);
+            } else if (partitions > 1 && !isPackaged()) {
+                growIfDelivered(topic, partitions);
             }
         });
     }
 
+    private boolean isOfSink(String topic) {
+        return pipeline.sinks().entrySet().stream()
+                .anyMatch(sink -> sink.getValue().output() instanceof Output.Staged output
+                        && names.staging(sink.getKey(), output).equals(topic));
+    }
+
+    /** New partitions take over keys, whose new rows could then overtake those that have not been delivered. */
+    private void growIfDelivered(String topic, int partitions) {
+        Map<Integer, Long> ends = resources.topics().highWatermarks(topic);
+        if (ends.size() < partitions
+                && resources.isStable(topic, ends)
+                && resources.isDelivered(deployed.name(), topic, ends)) {
+            resources.topics().grow(topic, partitions);
+        }
+    }
+
+    private boolean isPackaged() {
+        return deployed.deployment().goal() == Deployment.Goal.PACKAGED;
+    }
+
     void serve(PipeRpc worker) {
-        worker.perform(WorkerApi.CHECK_FENCE, _ -> state.checkFence(fence));
         worker.perform(WorkerApi.SAVE_CHECKPOINT, this::save);
         worker.perform(
                 WorkerApi.SAVE_MARK,
@@ -203,11 +232,7 @@ final class Attempt {
                     Optional.ofNullable(mark.value())
                             .ifPresentOrElse(value -> row.put(txn, value), () -> row.delete(txn));
                 }));
-        worker.handle(WorkerApi.READ_KEYS, query -> resources.keys().read(pipeline, caller, query));
-        worker.handle(WorkerApi.WRITE_KEYS, request -> {
-            state.checkFence(fence);
-            return resources.keys().write(pipeline.sink(request.sink()).output(), caller, request.entries());
-        });
+        new ConnectorCalls(resources, pipeline, fence, caller).register(worker::handle);
     }
 
     private void save(WorkerApi.Checkpoint next) {

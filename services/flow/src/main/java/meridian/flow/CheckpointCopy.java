@@ -1,16 +1,20 @@
 package meridian.flow;
 
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import meridian.base.Poll;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
@@ -32,6 +36,11 @@ final class CheckpointCopy {
     private static final int FILES_MAX = 100_000;
     private static final int MESSAGE_BYTES_MAX = 8 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    /** This folder of an attempt has RocksDB's files. They have unique names, and several checkpoints can refer to each. */
+    private static final String SHARED = "/shared/";
+
+    private static final Pattern SHARED_FILE = Pattern.compile(SHARED + "[0-9a-f-]{36}");
 
     private final Resources resources;
     private final FlowState state;
@@ -88,7 +97,13 @@ final class CheckpointCopy {
                     new SavedPipeline(deployed.deployment(), fence, checkpoint, marks, limits, files(checkpoint));
             BackupSource.Item item = items.begin(name());
             item.write(SavedPipeline.JSON.encode().apply(saved));
-            saved.files().forEach(file -> copy(object(file.key()), item));
+            for (SavedPipeline.File file : saved.files()) {
+                if (file.key().contains(SHARED)) {
+                    item.writeImmutable("state " + file.key(), section -> copy(object(file.key()), section));
+                } else {
+                    copy(object(file.key()), item);
+                }
+            }
             written = new Written(saved, item, ends);
         } catch (UncheckedIOException e) {
             // An external Flink cluster deletes a checkpoint just before the node learns of the next one.
@@ -102,6 +117,7 @@ final class CheckpointCopy {
         WriteStamp limit =
                 new WriteStamp(state.writerOf(deployed.deployment()), checkpoint.attempt(), checkpoint.number());
         OutputLimits limits = new OutputLimits(new TreeMap<>(), new TreeMap<>());
+        limits.topics().put(names.rejects(), limit);
         deployed.pipeline()
                 .sources()
                 .values()
@@ -123,7 +139,7 @@ final class CheckpointCopy {
     private WriteStamp readPosition(String stagingTopic, Map<String, String> marks) {
         String topic = Names.position(stagingTopic);
         Map<Integer, Long> ends = resources.topics().highWatermarks(topic);
-        Poll.until(TIMEOUT, () -> isStable(topic, ends));
+        Poll.until(TIMEOUT, () -> resources.isStable(topic, ends));
         requireStable(topic, ends);
         WriteStamp limit = new WriteStamp(state.writerOf(deployed.deployment()), 0, 0);
         Map<Integer, Topics.Range> remaining = resources.topics().ranges(topic, 0);
@@ -143,15 +159,35 @@ final class CheckpointCopy {
     }
 
     private List<SavedPipeline.File> files(WorkerApi.Checkpoint checkpoint) {
-        String folder =
-                Resources.folder(name()).path() + "/" + checkpoint.attempt() + "/chk-" + checkpoint.number() + "/";
+        String attempt = Resources.folder(name()).path() + "/" + checkpoint.attempt();
+        String folder = attempt + "/chk-" + checkpoint.number() + "/";
         resources.node().services().use(ObjectSource.class).catchUp();
-        List<String> keys = resources.buckets().list(Buckets.SYSTEM, folder, "", FILES_MAX);
-        Refusal.unless(keys.size() < FILES_MAX, "Its checkpoint has too many files.");
+        Set<String> keys = new LinkedHashSet<>(resources.buckets().list(Buckets.SYSTEM, folder, "", FILES_MAX));
         // Flink deletes the metadata first. If that is still there, the listing was complete.
-        return Stream.concat(Stream.of(folder + "_metadata"), keys.stream())
-                .distinct()
+        keys.addAll(sharedFiles(attempt, object(folder + "_metadata")));
+        Refusal.unless(keys.size() < FILES_MAX, "Its checkpoint has too many files.");
+        return keys.stream()
                 .map(key -> new SavedPipeline.File(key, object(key).size()))
+                .toList();
+    }
+
+    /**
+     * Returns the shared files whose paths are in the metadata. The others belong to older checkpoints, and are being deleted. A small
+     * file has its content in the metadata too, and is no object.
+     */
+    private List<String> sharedFiles(String attempt, ObjectSource.StoredObject metadata) {
+        Set<String> existing = Set.copyOf(resources.buckets().list(Buckets.SYSTEM, attempt + SHARED, "", FILES_MAX));
+        Refusal.unless(existing.size() < FILES_MAX, "Its checkpoint has too many files.");
+        // The pieces overlap, so that each path is whole in one of them.
+        return LongStream.iterate(0, offset -> offset < metadata.size(), offset -> offset + RECORD_BYTES - 100)
+                .mapToObj(offset ->
+                        metadata.content().read(offset, (int) Math.min(RECORD_BYTES, metadata.size() - offset)))
+                .flatMap(piece -> SHARED_FILE
+                        .matcher(new String(piece, StandardCharsets.ISO_8859_1))
+                        .results())
+                .map(found -> attempt + found.group())
+                .filter(existing::contains)
+                .distinct()
                 .toList();
     }
 
@@ -188,10 +224,9 @@ final class CheckpointCopy {
             deployed.pipeline().sinks().forEach((sink, each) -> {
                 if (each.output() instanceof Output.Keys keys) {
                     String topic = new Names(name(), copy.saved.fence().epoch()).staging(sink, keys);
+                    // Keys are copied before topics, so a row that is delivered in between would be in neither copy.
                     Refusal.unless(
-                            isDelivered(
-                                    topic,
-                                    copy.ends.getOrDefault(topic, Map.of()).getOrDefault(0, 0L)),
+                            resources.isDelivered(name(), topic, copy.ends.getOrDefault(topic, Map.of())),
                             "Sink " + sink + " is behind.");
                 }
             });
@@ -222,25 +257,6 @@ final class CheckpointCopy {
 
     /** The backup of a topic ends at its oldest open transaction. */
     private void requireStable(String topic, Map<Integer, Long> ends) {
-        Refusal.unless(isStable(topic, ends), "Topic " + topic + " has an open transaction.");
-    }
-
-    private boolean isStable(String topic, Map<Integer, Long> ends) {
-        return resources.topics().ranges(topic, 0).entrySet().stream()
-                .allMatch(range -> range.getValue().end() >= ends.getOrDefault(range.getKey(), 0L));
-    }
-
-    /** Keys are copied before topics. A row that moved from its staging topic to its key in between would be in neither copy. */
-    private boolean isDelivered(String topic, long end) {
-        long delivered = state.mark(name(), topic)
-                .get()
-                .map(mark -> Long.parseLong(mark.split(" ", 2)[0]))
-                .orElse(0L);
-        if (delivered >= end) {
-            return true;
-        }
-        Topics.Page rest =
-                resources.topics().read(new Topics.Read(topic, Map.of(0, new Topics.Range(delivered, end)), "", 1));
-        return rest.messages().isEmpty() && rest.remaining().isEmpty();
+        Refusal.unless(resources.isStable(topic, ends), "Topic " + topic + " has an open transaction.");
     }
 }

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import meridian.access.ApiToken;
 import meridian.component.NodeContext;
 import meridian.component.api.Request;
@@ -47,23 +48,14 @@ final class Deployer {
         Pipeline pipeline = file.pipeline();
         resources.cluster(request.cluster());
         Set<String> topics = validate(file, pending);
-        List<byte[]> jars = resources.jars(pipeline);
-        Map<String, String> models = resources.models(pipeline);
-        Plan plan;
-        try (PlannerQueue.Turn turn = joinQueue(owner)) {
-            turn.await();
-            plan = workers.call(
-                    PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars, models), _ -> {});
-        }
+        Version version = plan(pipeline, request, owner);
+        Plan plan = version.plan();
         Optional<FlowState.Deployed> before = state.find(pipeline.name());
-        Version version = nextVersion(
-                before.map(FlowState.Deployed::version),
-                pipeline,
-                request,
-                owner,
-                plan,
-                Resources.digests(jars),
-                models);
+        Refusal.unless(
+                !apply || request.replay() || !isPackaged(before),
+                "Pipeline \"" + pipeline.name()
+                        + "\" is packaged, and its state is in Flink. Add --replay to run it here without that state.");
+
         Optional<Plan> kept = before.filter(each -> !request.replay()
                         && !each.pipeline().isBatch()
                         && each.deployment().goal() != Deployment.Goal.STOPPED)
@@ -78,23 +70,78 @@ final class Deployer {
                     + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
         }
         if (apply) {
-            if (before.isEmpty() && state.all().size() >= FlowApi.PIPELINES_MAX) {
-                throw new Refusal("A cluster has at most " + FlowApi.PIPELINES_MAX + " pipelines.");
-            }
-            resources.createPermanentTopics(pipeline, topics);
             save(
-                    pipeline.name(),
-                    before.map(FlowState.Deployed::deployment),
+                    pipeline,
+                    topics,
+                    before,
                     version,
-                    kept.isPresent() && !pipeline.isBatch());
+                    each -> kept.isPresent() && !pipeline.isBatch()
+                            ? each.with(Deployment.Goal.RUNNING)
+                            : each.replayed(-1));
         }
+        return checked(pipeline, version, kept);
+    }
+
+    /** Saves a version that no worker runs, and writes its jar. */
+    FlowApi.Checked pack(PipelineFile file, FlowApi.Packaging request, String owner) throws InterruptedException {
+        Pipeline pipeline = file.pipeline();
+        JobPackage jar = JobPackage.of(resources, workers, pipeline, request.to());
+        Set<String> topics = validate(file, Set.of());
+        Optional<FlowState.Deployed> before = state.find(pipeline.name());
+        Refusal.unless(
+                isPackaged(before) || before.stream().allMatch(state::isStopped),
+                "Pipeline \"" + pipeline.name() + "\" has state here, which a jar cannot take over. Stop it first.");
+        Version version = plan(pipeline, new FlowApi.Deploy(request.text(), "", false, false), owner);
+        try (PlannerQueue.Turn turn = joinQueue(owner)) {
+            turn.await();
+            Deployment saved = save(
+                    pipeline,
+                    topics,
+                    before,
+                    version,
+                    each -> (isPackaged(before) ? each : each.replayed(-1)).with(Deployment.Goal.PACKAGED));
+            jar.write(new FlowState.Deployed(saved, version, pipeline));
+        }
+        return checked(
+                pipeline,
+                version,
+                before.filter(_ -> isPackaged(before))
+                        .map(each -> each.version().plan()));
+    }
+
+    private static boolean isPackaged(Optional<FlowState.Deployed> deployed) {
+        return deployed.filter(each -> each.deployment().goal() == Deployment.Goal.PACKAGED)
+                .isPresent();
+    }
+
+    private Version plan(Pipeline pipeline, FlowApi.Deploy request, String owner) throws InterruptedException {
+        List<byte[]> jars = resources.jars(pipeline);
+        Map<String, String> models = resources.models(pipeline);
+        try (PlannerQueue.Turn turn = joinQueue(owner)) {
+            turn.await();
+            Plan plan = workers.call(
+                    PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars, models), _ -> {});
+            return nextVersion(
+                    state.find(pipeline.name()).map(FlowState.Deployed::version),
+                    pipeline,
+                    request,
+                    owner,
+                    plan,
+                    Resources.digests(jars),
+                    models);
+        }
+    }
+
+    /** @param kept the plan of the version whose state is continued */
+    private static FlowApi.Checked checked(Pipeline pipeline, Version version, Optional<Plan> kept) {
+        Plan plan = version.plan();
         return new FlowApi.Checked(
                 pipeline.name(),
                 version.number(),
                 pipeline.isBatch(),
                 Statuses.parts(pipeline, plan, Runner.Report.NONE),
                 kept.isPresent(),
-                lost,
+                kept.map(old -> old.stateNotIn(plan)).orElse(List.of()),
                 kept.map(plan::stateNotIn).orElse(List.of()));
     }
 
@@ -124,15 +171,27 @@ final class Deployer {
                         node.environment().clock().unixMillis()));
     }
 
-    private void save(String name, Optional<Deployment> before, Version version, boolean keepsState) {
-        Deployment changed = before.orElseGet(
+    private Deployment save(
+            Pipeline pipeline,
+            Set<String> topics,
+            Optional<FlowState.Deployed> deployed,
+            Version version,
+            UnaryOperator<Deployment> change) {
+        if (deployed.isEmpty() && state.all().size() >= FlowApi.PIPELINES_MAX) {
+            throw new Refusal("A cluster has at most " + FlowApi.PIPELINES_MAX + " pipelines.");
+        }
+        resources.createPermanentTopics(pipeline, topics);
+        String name = pipeline.name();
+        Optional<Deployment> before = deployed.map(FlowState.Deployed::deployment);
+        Deployment changed = change.apply(before.orElseGet(
                         () -> new Deployment(name, resources.randomId(), 0, Deployment.Goal.STOPPED, 0, 0, -1, 0))
-                .withVersion(version.number());
+                .withVersion(version.number()));
         state.update(txn -> {
-            state.replace(txn, before, keepsState ? changed.with(Deployment.Goal.RUNNING) : changed.replayed(-1));
+            state.replace(txn, before, changed);
             state.version(name, version.number()).put(txn, version);
             state.version(name, version.number() - VERSIONS_KEPT).delete(txn);
         });
+        return changed;
     }
 
     WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request, String user) throws InterruptedException {
@@ -170,12 +229,11 @@ final class Deployer {
                     new WorkerApi.PreviewRequest(
                             workers.prepare(
                                     PLANNER, request.text(), resources.jars(pipeline), resources.models(pipeline)),
-                            resources.environment(pipeline, login),
+                            resources.environment(
+                                    pipeline, login, resources.addresses().own()),
                             samples,
                             Math.clamp(request.records(), 1, PREVIEW_RECORDS_MAX)),
-                    worker -> worker.handle(
-                            WorkerApi.READ_KEYS,
-                            query -> resources.keys().read(pipeline, ServiceAccount.caller(login), query)));
+                    worker -> resources.keys().serveReads(worker::handle, pipeline, ServiceAccount.caller(login)));
         } finally {
             account.delete();
         }

@@ -21,7 +21,9 @@ record Deployment(
     enum Goal {
         RUNNING,
         PAUSED,
-        STOPPED
+        STOPPED,
+        /** A jar of {@code flow package} runs it, without a worker. */
+        PACKAGED
     }
 
     Deployment with(Goal next) {

@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.cluster.Job;
 import meridian.component.Formats;
 import meridian.pipeline.Connection;
@@ -32,6 +33,9 @@ final class Execution implements Supervisor.Program {
     private static final Duration CRASH_DELAY = Duration.ofSeconds(10);
 
     private static final int CRASHES_MAX = 12;
+
+    /** A start has succeeded after this many polls. Until then, sources look stalled if the state took long to restore. */
+    private static final long STARTED_POLLS = Duration.ofSeconds(10).dividedBy(POLL_INTERVAL);
 
     private final Resources resources;
     private final Workers workers;
@@ -122,7 +126,7 @@ final class Execution implements Supervisor.Program {
         private volatile @Nullable RuntimeException violation;
         private volatile boolean running;
         private volatile boolean degraded;
-        private int runningPolls;
+        private final AtomicInteger runningPolls = new AtomicInteger();
 
         Worker(Process process, Attempt own, WorkerApi.Launch request) {
             this.process = process;
@@ -157,7 +161,7 @@ final class Execution implements Supervisor.Program {
                 fail(own, e);
                 throw e;
             }
-            crashes = running && ++runningPolls > Duration.ofSeconds(10).dividedBy(POLL_INTERVAL) ? 0 : crashes;
+            crashes = running && runningPolls.incrementAndGet() > STARTED_POLLS ? 0 : crashes;
             boolean responded = heartbeat.isDone();
             if (responded && !outcome.isDone()) {
                 heartbeat = rpc.call(
@@ -241,7 +245,7 @@ final class Execution implements Supervisor.Program {
                 return new Condition(PipelineState.DEGRADED, "");
             }
             List<String> stalled = progress.stalledParts();
-            if (current.running && !stalled.isEmpty()) {
+            if (current.running && current.runningPolls.get() > STARTED_POLLS && !stalled.isEmpty()) {
                 return new Condition(
                         PipelineState.DEGRADED,
                         "Stalled: " + Formats.list(stalled) + ". Windows and joins wait for the missing records.");

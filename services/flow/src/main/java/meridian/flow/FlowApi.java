@@ -23,6 +23,11 @@ public final class FlowApi {
             Deploy.class,
             Checked.class);
 
+    public static final ApiCall<Packaging, Checked> PACKAGE = new ApiCall<>(
+            "POST pipelines/package",
+            "Deploys a pipeline file without running it, and writes its job jar to a bucket.",
+            Packaging.class,
+            Checked.class);
     public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW = new ApiCall<>(
             "POST pipelines/preview",
             "Returns a pipeline's results for the first records, and writes nothing.",
@@ -65,6 +70,12 @@ public final class FlowApi {
 
             @JsonPropertyDescription("Discard all state, and read the sources again.")
             boolean replay) {}
+
+    public record Packaging(
+            String text,
+
+            @JsonPropertyDescription("The object to write, such as s3://jobs/sales.jar.")
+            String to) {}
 
     public record Sample(String text, Map<String, List<String>> samples, int records) {}
 

@@ -53,7 +53,7 @@ public record FlowConfig(
                         "worker-memory",
                         Kinds.BYTES,
                         "1GiB",
-                        "The maximum heap of a worker, which holds its pipeline's state."),
+                        "The maximum heap of a worker. RocksDB gets half as much besides."),
                 fields.value(
                         "transaction-timeout",
                         Kinds.PERIOD,

@@ -13,6 +13,7 @@ import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.component.api.Change;
+import meridian.component.api.Denials;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Item;
@@ -40,6 +41,12 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 FlowApi.RUN,
                 (request, body) -> deployer.deploy(
                         file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), true));
+        api.audited(FlowApi.PACKAGE, (request, body) -> {
+            PipelineFile file = file(request, body.text(), "");
+            request.require(
+                    file.pipeline().name(), Denials.ofOwner(request.user(), "a job jar, which contains secrets,"));
+            return deployer.pack(file, body, request.owner());
+        });
         api.audited(
                 FlowApi.PREVIEW,
                 (request, body) -> deployer.preview(file(request, body.text(), ""), body, request.owner()));
@@ -144,6 +151,9 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         if (deployment.goal() == Deployment.Goal.STOPPED) {
             throw new Refusal("The pipeline is stopped, and has no state. Start it again with `meridian flow replay`.");
         }
+        Refusal.unless(
+                deployment.goal() != Deployment.Goal.PACKAGED,
+                "The pipeline is packaged, so suspend or resume its job in Flink.");
         return deployment;
     }
 

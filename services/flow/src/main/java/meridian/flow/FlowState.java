@@ -181,6 +181,9 @@ final class FlowState {
         if (commanded(deployed.name()).get().isEmpty()) {
             return Optional.of(afterRestore(deployed));
         }
+        if (deployed.deployment.goal() == Deployment.Goal.PACKAGED) {
+            return Optional.of(new Settled(0, PipelineState.PACKAGED, 0, Progress.NONE, ""));
+        }
         return settled(deployed.name()).get().filter(each -> each.revision == deployed.deployment.revision());
     }
 
@@ -255,6 +258,10 @@ final class FlowState {
                     .get(txn)
                     .filter(last ->
                             last.generation == deployment.generation() && deployment.goal() != Deployment.Goal.STOPPED);
+            if (continued.isPresent() && deployment.goal() == Deployment.Goal.PACKAGED) {
+                // The job of the previous jar must go on until it has taken the savepoint for the new one.
+                return continued.get();
+            }
             if (continued.isEmpty()) {
                 txn.delete(KeyRange.prefix(Bytes.utf8(epochOf(name))));
             }

@@ -2,6 +2,7 @@ package meridian.flow;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +20,9 @@ import meridian.pipeline.Pipeline;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Refusal;
 import meridian.spaces.OpenSpaces;
+import meridian.store.KeyValue;
 import meridian.store.Operation;
+import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreError;
@@ -53,7 +56,32 @@ final class KeyAccess {
                 .as(caller);
     }
 
-    WorkerApi.KeyPage read(Pipeline pipeline, Caller caller, WorkerApi.KeyQuery query)
+    void serveReads(ConnectorCalls.Registry calls, Pipeline pipeline, Caller caller) {
+        calls.handle(WorkerApi.READ_KEYS, query -> read(pipeline, caller, query));
+        calls.handle(
+                WorkerApi.LOOK_UP_KEY,
+                query -> lookUp(
+                        (Input.Keys) Objects.requireNonNull(pipeline.lookups().get(query.lookup()))
+                                .input(),
+                        caller,
+                        query.key()));
+    }
+
+    /** The result has no value if the key does not exist or is outside the prefix. */
+    WorkerApi.KeyChange lookUp(Input.Keys input, Caller caller, String name) {
+        Bytes key = Bytes.utf8(name);
+        List<KeyValue> found = name.startsWith(input.prefix())
+                ? HttpException.unless(store(input.space(), caller).read(RangeQuery.of(KeyRange.single(key))))
+                        .value()
+                        .keyValues()
+                : List.of();
+        return found.isEmpty()
+                ? new WorkerApi.KeyChange(key, null, 0)
+                : new WorkerApi.KeyChange(
+                        key, found.getFirst().value(), found.getFirst().modRevision());
+    }
+
+    private WorkerApi.KeyPage read(Pipeline pipeline, Caller caller, WorkerApi.KeyQuery query)
             throws InterruptedException, ExecutionException {
         Input.Keys input = (Input.Keys) pipeline.source(query.source()).input();
         KeyRange all = KeyRange.prefix(Bytes.utf8(input.prefix()));

@@ -45,21 +45,21 @@ final class Permissions {
 
     static List<Need> of(Pipeline pipeline) {
         List<Need> needs = new ArrayList<>();
-        pipeline.sources().forEach((name, source) -> {
-            needs.add(new Need(
-                    Progress.source(name),
-                    switch (source.input()) {
-                        case Input.Topic topic -> on(TOPIC, Action.READ, topic.name());
-                        case Input.Webhook _ -> on(FLOW, Action.READ, pipeline.name());
-                        case Input.Files files ->
-                            below(FILES, Action.READ, files.location().prefix());
-                        case Input.Keys keys -> below(Spaces.kindOf(keys.space()), Action.READ, keys.prefix());
-                        case Input.External external -> on(CONNECTION, Action.READ, external.connection());
-                    }));
-            source.rejects()
-                    .ifPresent(topic ->
-                            needs.add(new Need(Progress.source(name) + ".rejects", on(TOPIC, Action.WRITE, topic))));
-        });
+        pipeline.inputs()
+                .forEach((part, input) -> needs.add(new Need(
+                        part,
+                        switch (input) {
+                            case Input.Topic topic -> on(TOPIC, Action.READ, topic.name());
+                            case Input.Webhook _ -> on(FLOW, Action.READ, pipeline.name());
+                            case Input.Files files ->
+                                below(FILES, Action.READ, files.location().prefix());
+                            case Input.Keys keys -> below(Spaces.kindOf(keys.space()), Action.READ, keys.prefix());
+                            case Input.External external -> on(CONNECTION, Action.READ, external.connection());
+                        })));
+        pipeline.sources()
+                .forEach((name, source) -> source.rejects()
+                        .ifPresent(topic -> needs.add(
+                                new Need(Progress.source(name) + ".rejects", on(TOPIC, Action.WRITE, topic)))));
         pipeline.sinks()
                 .forEach((name, sink) -> needs.add(new Need(
                         Progress.sink(name),

@@ -14,6 +14,7 @@ import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
+import meridian.pipeline.Progress;
 
 /**
  * The impact of a region's failure on the pipelines that run or are scheduled.
@@ -71,10 +72,13 @@ record PipelineImpact(long active, Map<NodeId, Integer> capacities) {
         Stream<Impact> rejects = pipeline.sources().values().stream()
                 .flatMap(source -> source.rejects().stream())
                 .map(topic -> failure.needs("topic " + topic));
-        Stream<Impact> inputs = pipeline.sources().entrySet().stream().map(source -> switch (source.getValue()
-                .input()) {
+        Stream<Impact> inputs = pipeline.inputs().entrySet().stream().map(source -> switch (source.getValue()) {
             case Input.Topic topic -> failure.needs("topic " + topic.name());
-            case Input.Webhook _ -> failure.storedIn("topic " + new Names(pipeline.name(), 0).webhook(source.getKey()));
+            case Input.Webhook _ ->
+                failure.storedIn("topic "
+                        + new Names(pipeline.name(), 0)
+                                .webhook(source.getKey()
+                                        .substring(Progress.source("").length())));
             case Input.Files files -> failure.needs("bucket " + files.location().bucket());
             case Input.Keys keys -> failure.needs("space " + keys.space());
             case Input.External _ -> EXTERNAL;

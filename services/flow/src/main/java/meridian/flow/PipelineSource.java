@@ -49,7 +49,9 @@ record PipelineSource(Resources resources) implements BackupSource {
         resources.node().state().catchUp();
         List<CheckpointCopy> copies = new ArrayList<>();
         for (FlowState.Deployed each : resources.state().all()) {
-            if (each.deployment().goal() != Deployment.Goal.STOPPED) {
+            if (each.deployment().goal() == Deployment.Goal.PACKAGED) {
+                items.exclude(each.name(), "its state, because the Flink cluster stores its checkpoints");
+            } else if (each.deployment().goal() != Deployment.Goal.STOPPED) {
                 RestoreAdvice.obstacle(each.pipeline())
                         .ifPresentOrElse(
                                 reason -> items.exclude(each.name(), "its state, because " + reason),

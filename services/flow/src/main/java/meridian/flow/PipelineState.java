@@ -17,6 +17,8 @@ public enum PipelineState {
     PAUSED,
     STOPPED,
     FINISHED,
+    /** It has been packaged as a jar, and only Flink knows whether that runs. */
+    PACKAGED,
     /** It is not retried. */
     FAILED;
 

@@ -14,7 +14,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AccessKey;
 import meridian.access.ApiToken;
-import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.base.Poll;
@@ -38,7 +37,7 @@ import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 
 /** The topics, buckets, spaces and connections that pipelines use. */
-record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys) {
+record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys, NodeAddresses addresses) {
     private static final int JAR_BYTES_MAX = 32 << 20;
     private static final Duration METADATA_TIMEOUT = Duration.ofSeconds(3);
     private static final String MESSAGE_BYTES_MAX = Integer.toString(8 << 20);
@@ -100,8 +99,8 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                 missing.put(need.path(), "bucket \"" + name + "\" does not exist");
             }
         }
-        pipeline.sources()
-                .forEach((name, source) -> (switch (source.input()) {
+        pipeline.inputs()
+                .forEach((part, read) -> (switch (read) {
                             case Input.Keys input ->
                                 keys.error(input.space(), true)
                                         .filter(_ -> !pending.contains("spaces/" + input.space()));
@@ -113,7 +112,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                                         each -> each.isDatabase() && each.isPostgres() == capture.postgres());
                             case Input.Topic _, Input.Webhook _, Input.Files _ -> Optional.<String>empty();
                         })
-                        .ifPresent(error -> missing.put(Progress.source(name), error)));
+                        .ifPresent(error -> missing.put(part, error)));
         pipeline.sinks()
                 .forEach((name, sink) -> (switch (sink.output()) {
                             case Output.Keys output ->
@@ -148,7 +147,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                                 .filter(name -> pipeline.source(name).input() instanceof Input.Webhook)
                                 .map(names::webhook))
                 .filter(topic -> !existing.contains(topic))
-                .forEach(topic -> topics().create(topic, INPUT));
+                .forEach(topic -> topics().create(topic, 1, INPUT));
     }
 
     /** Their settings, by name. */
@@ -166,6 +165,31 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
             }
         });
         return topics;
+    }
+
+    /** Returns whether the rows of a staged sink have reached their target, up to these offsets. */
+    boolean isDelivered(String pipeline, String topic, Map<Integer, Long> ends) {
+        Map<Integer, Topics.Range> rest = new HashMap<>();
+        ends.forEach((partition, end) -> {
+            long delivered = state.mark(pipeline, Names.delivered(topic, partition))
+                    .get()
+                    .map(mark -> Long.parseLong(mark.split(" ", 2)[0]))
+                    .orElse(0L);
+            if (delivered < end) {
+                rest.put(partition, new Topics.Range(delivered, end));
+            }
+        });
+        if (rest.isEmpty()) {
+            return true;
+        }
+        Topics.Page page = topics().read(new Topics.Read(topic, rest, "", 1));
+        return page.messages().isEmpty() && page.remaining().isEmpty();
+    }
+
+    /** Returns whether no transaction is open before these offsets. */
+    boolean isStable(String topic, Map<Integer, Long> ends) {
+        return topics().ranges(topic, 0).entrySet().stream()
+                .allMatch(range -> range.getValue().end() >= ends.getOrDefault(range.getKey(), 0L));
     }
 
     /** The jars of its functions. */
@@ -213,7 +237,7 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                         .orElseThrow(() -> new Refusal("There is no Flink cluster \"" + name + "\" in flow.clusters."));
     }
 
-    WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login) {
+    WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login, List<WorkerApi.Node> nodes) {
         String authorities = config.authorities()
                 .or(() -> node.settings().peerTls().flatMap(TlsFiles::authorities))
                 .map(file -> Refusal.unlessReadable(
@@ -222,9 +246,9 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                         node.environment().disk(),
                         pem -> Bytes.wrap(pem).toUtf8()))
                 .orElse("");
-        PortConfig broker = reachable(topics().loginPort());
+        PortConfig broker = topics().loginPort();
         Map<String, String> kafka = new HashMap<>(Map.of(
-                "bootstrap.servers", broker.listen().toString(),
+                "bootstrap.servers", nodes.stream().map(WorkerApi.Node::kafka).collect(Collectors.joining(",")),
                 "security.protocol", broker.tls().isPresent() ? "SASL_SSL" : "SASL_PLAINTEXT",
                 "sasl.mechanism", "PLAIN",
                 "sasl.jaas.config",
@@ -237,30 +261,13 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
             kafka.putAll(Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", authorities));
         }
         AccessKey key = buckets().accessKey(login.secret());
-        Map<String, String> s3 = Map.of(
-                "s3.endpoint",
-                reachable(buckets().port()).url(),
-                "s3.region",
-                "us-east-1",
-                "s3.path-style-access",
-                "true",
-                "s3.access-key",
-                key.id(),
-                "s3.secret-key",
-                key.secret(),
-                "s3.async.enabled",
-                "false",
-                "s3.retry.max-num-retries",
-                "8");
         return new WorkerApi.Environment(
-                kafka, s3, authorities, connections(Permissions.connections(pipeline)), maskKey());
-    }
-
-    private PortConfig reachable(PortConfig port) {
-        return port.listen().isWildcard()
-                ? new PortConfig(
-                        new Address(node.locality().host(), port.listen().port()), port.tls())
-                : port;
+                kafka,
+                nodes,
+                new WorkerApi.Login(login.secret(), key.id(), key.secret()),
+                authorities,
+                connections(Permissions.connections(pipeline)),
+                maskKey());
     }
 
     private String maskKey() {

@@ -58,6 +58,7 @@ final class Runner implements AutoCloseable {
         }
         switch (wanted.get().deployment().goal()) {
             case RUNNING -> execution = new Execution(resources, workers, wanted.get(), log);
+            case PACKAGED -> {}
             case PAUSED -> new Attempt(resources, workers, wanted.get()).settle(PipelineState.PAUSED, lastProgress, "");
             case STOPPED -> {
                 Attempt last = new Attempt(resources, workers, wanted.get());

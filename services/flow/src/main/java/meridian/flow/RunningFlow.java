@@ -27,6 +27,7 @@ import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
 import meridian.pipeline.Connections;
+import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.HttpServer;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class RunningFlow implements RunningComponent {
         this.config = config;
         this.node = node;
         this.state = new FlowState(node.state());
-        this.resources = new Resources(node, config, state, new KeyAccess(node));
+        this.resources = new Resources(node, config, state, new KeyAccess(node), new NodeAddresses(node, config));
         this.workers = new Workers(node, config);
         this.statuses = new Statuses(node.cluster(), state, runners);
         node.services().offer(WorkerPackage.class, workers.installation());
@@ -69,13 +70,15 @@ final class RunningFlow implements RunningComponent {
         node.services().offer(Pipelines.class, new Rescaler(state, statuses));
         node.services().offer(RestoreFilter.class, new PipelineRestore(resources));
         Webhooks webhooks = new Webhooks(resources);
+        TaskEndpoint tasks = new TaskEndpoint(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()
                 : Optional.of(new HttpServer(
                         node.listeners().bind(config.port(), CONNECTIONS_MAX),
-                        Webhooks.BODY_BYTES_MAX,
+                        WorkerApi.TASK_REQUEST_BYTES_MAX,
                         BUFFER_BYTES,
-                        webhooks));
+                        (request, authenticated) -> (request.path().startsWith(WorkerApi.TASK_PATH) ? tasks : webhooks)
+                                .handle(request, authenticated)));
         new FlowOperations(node, state, resources, new Deployer(resources, workers), statuses).register();
         new FlowMetrics(resources, runners).bind(webhooks, this::failing);
         this.scheduler = new Scheduler(node, state, this::capacity);

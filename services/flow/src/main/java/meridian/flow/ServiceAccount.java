@@ -3,11 +3,13 @@ package meridian.flow;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
+import meridian.access.ApiTokens;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.component.NodeContext;
@@ -19,13 +21,31 @@ import meridian.component.NodeContext;
 record ServiceAccount(NodeContext node, String name) {
     private static final Pattern TITLE = Pattern.compile("attempt (\\d{1,18})");
 
+    private static final String PREFIX = "flow:";
+
+    /** The attempt to which a token was issued. */
+    record Holder(String pipeline, long attempt, Caller caller) {}
+
     static ServiceAccount of(NodeContext node, String pipeline) {
-        return new ServiceAccount(node, "flow:" + pipeline);
+        return new ServiceAccount(node, PREFIX + pipeline);
+    }
+
+    /** Returns empty unless this is a valid token of a service account, also while access control is off. */
+    static Optional<Holder> identify(NodeContext node, String secret) {
+        return ApiTokens.find(secret, node.access().state())
+                .map(Access.Token::content)
+                .filter(token -> token.user().startsWith(PREFIX)
+                        && !token.hasEnded(node.environment().clock().unixMillis()))
+                .flatMap(token -> Optional.of(TITLE.matcher(token.title()))
+                        .filter(Matcher::matches)
+                        .map(title -> new Holder(
+                                token.user().substring(PREFIX.length()),
+                                Long.parseLong(title.group(1)),
+                                new Caller.Token(token.user(), token.id()))));
     }
 
     /** Gives it exactly these permissions, and a new token. */
     ApiToken.Issued renew(Collection<Permission> permissions, long attempt) {
-        revokeTokens(attempt);
         Access access = node.access().state();
         if (access.role(name).isEmpty()) {
             change(new AccessChange.AddRole(name));

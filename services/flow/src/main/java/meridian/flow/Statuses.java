@@ -21,7 +21,6 @@ import meridian.pipeline.Input;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Plan;
 import meridian.pipeline.Progress;
-import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
 
 /** Combines a pipeline's rows with what its node reports. */
@@ -115,16 +114,16 @@ final class Statuses {
     }
 
     static List<FlowApi.Part> parts(Pipeline pipeline, Plan plan, Runner.Report report) {
-        UnaryOperator<String> idOf =
-                table -> pipeline.sources().containsKey(table) ? Progress.source(table) : "steps." + table;
+        UnaryOperator<String> idOf = pipeline::partOf;
         List<FlowApi.Part> parts = new ArrayList<>();
         plan.tables().forEach((name, table) -> {
-            Optional<Input> input =
-                    Optional.ofNullable(pipeline.sources().get(name)).map(Source::input);
+            Optional<Input> input = Optional.ofNullable(pipeline.inputs().get(idOf.apply(name)));
             parts.add(part(
                     idOf.apply(name),
                     input.map(Input::describe).orElse(""),
-                    input.map(Input::guarantee).orElse(""),
+                    input.filter(_ -> pipeline.sources().containsKey(name))
+                            .map(Input::guarantee)
+                            .orElse(""),
                     table.inputs().stream().map(idOf).toList(),
                     table.columns(),
                     report));

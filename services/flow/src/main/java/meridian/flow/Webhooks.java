@@ -23,6 +23,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
 import meridian.cluster.SystemState;
+import meridian.component.Formats;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.pipeline.Input;
@@ -44,6 +45,7 @@ final class Webhooks implements HttpServer.Handler {
     /** What a request costs besides its body. */
     private static final int REQUEST_BYTES = 16 << 10;
 
+    private static final int CONTENT_TOO_LARGE = 413;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final Duration BACKLOG_AGE_MAX = Duration.ofSeconds(1);
     private static final Pattern PATH = Pattern.compile("/([\\w-]{1,63})/(\\w{1,63})");
@@ -67,6 +69,9 @@ final class Webhooks implements HttpServer.Handler {
         Matcher path = PATH.matcher(request.path());
         if (!request.method().equals("POST") || !path.matches()) {
             return error(AdminResponse.NOT_FOUND, "Expected POST /PIPELINE/SOURCE.");
+        }
+        if (request.body().length() > BODY_BYTES_MAX) {
+            return error(CONTENT_TOO_LARGE, "The body exceeds " + Formats.bytes(BODY_BYTES_MAX) + ".");
         }
         // Many senders can be given only a URL.
         Optional<String> token =

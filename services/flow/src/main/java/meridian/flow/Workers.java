@@ -27,8 +27,8 @@ import meridian.server.sandbox.Sandbox;
 
 /** Starts worker processes from their package. */
 final class Workers {
-    /** Direct and managed memory, classes, compiled code and stacks. */
-    private static final long OVERHEAD_BYTES_MAX = 1280L << 20;
+    /** Direct memory, classes, compiled code and stacks. */
+    private static final long OVERHEAD_BYTES_MAX = 1L << 30;
 
     private static final long SERIAL_HEAP_BYTES_MAX = 2L << 30;
     private static final long CALL_SECONDS_MAX = 90;
@@ -37,6 +37,9 @@ final class Workers {
     private final Disk disk;
     private final WorkerPackage installation;
     private final long heapBytes;
+
+    /** The clients of external clusters need these files for TLS. */
+    private final List<Path> keyStores;
 
     Workers(NodeContext node, FlowConfig config) {
         this.node = node;
@@ -47,6 +50,11 @@ final class Workers {
                         .orElseGet(() -> Path.of(System.getProperty("meridian.build", ""), "workers"))
                         .toAbsolutePath());
         this.heapBytes = config.workerMemory();
+        this.keyStores = config.clusters().values().stream()
+                .flatMap(settings -> settings.entrySet().stream())
+                .filter(setting -> setting.getKey().matches("security\\.ssl\\..*(key|trust)store"))
+                .map(setting -> Path.of(setting.getValue()))
+                .toList();
     }
 
     WorkerPackage installation() {
@@ -58,7 +66,7 @@ final class Workers {
     }
 
     long memoryBytesMax() {
-        return heapBytes + heapBytes / 8 + OVERHEAD_BYTES_MAX;
+        return heapBytes + heapBytes / 8 + WorkerApi.managedBytes(heapBytes) + OVERHEAD_BYTES_MAX;
     }
 
     private Path scratch(String name) {
@@ -93,6 +101,7 @@ final class Workers {
     List<String> command(Sandbox sandbox, String name, String... options) {
         requireInstalled();
         sandbox.write(scratch(name)).connectAnywhere().memory(memoryBytesMax());
+        keyStores.forEach(sandbox::read);
         List<String> all = new ArrayList<>(List.of(
                 "-Xms" + Math.min(heapBytes, 256 << 20),
                 "-Xmx" + heapBytes,

@@ -207,4 +207,38 @@ class DatabasesTest {
                     .isEmpty();
         }
     }
+
+    @Test
+    void a_lookup_reads_current_rows_and_a_row_that_fails_becomes_a_dead_letter() throws IOException {
+        try (TestDatabase database = TestDatabase.start("postgres")) {
+            flow.topics("visits", "named");
+            database.execute(
+                    "CREATE TABLE users (id INT PRIMARY KEY, name TEXT, age TEXT)",
+                    "INSERT INTO users VALUES (1, 'a', '30'), (2, 'b', 'old')");
+            commands.done("flow connection set users " + database.url());
+            flow.produce("visits", "{'id':'x'}", "{'id':2}", "{'id':3}", "{'id':1}");
+            flow.run("""
+                name: named
+                checkpoint: 1s
+                sources: {visits: {topic: visits, columns: {id: string}}}
+                lookups: {users: {jdbc: {connection: users, table: users}, columns: {id: int, name: string, age: int}}}
+                steps:
+                  timed: SELECT CAST(id AS INT) AS id, PROCTIME() AS arrived FROM visits
+                  named: SELECT name, age FROM timed v LEFT JOIN users FOR SYSTEM_TIME AS OF v.arrived u ON v.id = u.id
+                sinks: {named: {from: named, topic: named, key: name}}
+                """);
+            // The cast, the type of the age and the null in the sink's key each fail once.
+            assertThat(flow.awaitMessages("meridian-flow.named.rejects", 3).toString())
+                    .contains("input string", "age is not a valid INT", "NOT NULL");
+            flow.awaitStatus("named", "sinks.named: 3 rejected by rule: error");
+
+            database.execute("UPDATE users SET age = '31'", "ALTER TABLE users RENAME TO absent");
+            flow.produce("visits", "{'id':1}");
+            flow.awaitStatus("named", "lookups.users.*does not exist");
+            database.execute("ALTER TABLE absent RENAME TO users");
+
+            assertThat(flow.awaitMessages("named", 2))
+                    .containsExactly("{'name':'a','age':30}", "{'name':'a','age':31}");
+        }
+    }
 }

@@ -2,6 +2,7 @@ package meridian.flow;
 
 import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -13,18 +14,17 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import meridian.access.AccessKey;
 import meridian.testcluster.Http;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** With a JobManager and a TaskManager from the workers' jars. */
-@Tag("process")
+/** Runs pipelines on Apache's distribution of Flink, which has Java 17, no file system for S3 and no credentials. */
+@Tag("conformance")
 @Isolated("Flink must fail over within the 30 s after which the node replaces a frozen worker")
 class ExternalClusterTest {
     private static final String PIPELINE = """
@@ -36,13 +36,29 @@ class ExternalClusterTest {
         sinks: {sums: {from: sums, topic: sums}}
         """;
 
-    private static final String JOB_MANAGER = "entrypoint.StandaloneSessionClusterEntrypoint";
+    private static final String AGES = """
+        name: ages
+        checkpoint: 1s
+        parallelism: 2
+        sources: {visits: {keys: {prefix: visit/}, bounded: %s, columns: {key: string, who: string}}}
+        lookups: {users: {keys: {prefix: user/}, columns: {key: string, age: int}, cache: 1m}}
+        steps:
+          timed: SELECT who, PROCTIME() AS arrived FROM visits
+          ages: SELECT age, COUNT(*) AS n FROM timed v JOIN users FOR SYSTEM_TIME AS OF v.arrived u ON u.key = 'user/' || who GROUP BY age
+        sinks:
+          ages: {from: ages, keys: {prefix: age/}, key: age}
+        """;
 
     private final int port = FreePorts.take(2);
     private final List<Process> processes = new ArrayList<>();
 
     @AutoClose
     private final Pipelines flow = new Pipelines("clusters: {big: {address: '127.0.0.1:%d'}}".formatted(port));
+
+    @BeforeAll
+    static void requireFlink() {
+        assumeTrue(System.getenv("FLINK_HOME") != null || System.getenv("CI") != null, "FLINK_HOME is not set");
+    }
 
     @AfterEach
     void stop() {
@@ -66,8 +82,12 @@ class ExternalClusterTest {
         List<String> external = flow.awaitMessages("sums", 10);
         assertThat(external).hasSize(10).startsWith("{'window_start':'1970-01-01T00:00:00','n':1763}");
 
+        flow.run(PIPELINE);
+        produce(610, 670);
+        List<String> moved = flow.awaitMessages("sums", 11);
+
         flow.commands.done("flow run --replay " + flow.file(PIPELINE));
-        assertThat(flow.awaitMessages("sums", 20).stream().skip(10)).containsExactlyElementsOf(external);
+        assertThat(flow.awaitMessages("sums", 22).stream().skip(11)).containsExactlyElementsOf(moved);
     }
 
     @Test
@@ -85,13 +105,61 @@ class ExternalClusterTest {
         new ProcessBuilder("kill", "-STOP", worker).start().onExit().join();
 
         processes.getFirst().destroyForcibly().onExit().join();
-        start(JOB_MANAGER);
+        start("jobmanager");
         produce(150, 330);
 
         List<String> sums = await("5 sums", () -> checkpointAndReadSums(job), read -> read.size() >= 5);
         assertThat(sums).hasSize(5).doesNotHaveDuplicates();
         assertThat(Http.get(port, "/jobs/" + job).body()).contains("\"state\":\"RUNNING\"");
         flow.killWorker("windows");
+    }
+
+    @Test
+    void a_batch_reads_looks_up_and_writes_keys_and_files_from_the_task_managers() throws IOException {
+        startFlink("");
+        visit(0, 20);
+
+        assertThat(flow.commands.done("flow run --cluster big "
+                        + flow.file(AGES.formatted(true) + "  files: {from: ages, files: 's3://lake/ages'}")))
+                .contains("has finished");
+
+        awaitVisitsPerAge(4);
+        assertThat(flow.commands.done("files ls s3://lake/ages/")).contains(".parquet");
+    }
+
+    @Test
+    void a_packaged_job_runs_without_a_worker_and_survives_the_loss_of_its_task_manager() throws IOException {
+        Path home = flow.cluster.home();
+        String file = flow.file(AGES.formatted(false));
+        flow.commands.done("flow package --to s3://lake/ages.jar " + file);
+        flow.commands.done("files cp s3://lake/ages.jar " + home.resolve("ages.jar"));
+        configure("execution.checkpointing.dir: '" + home.resolve("checkpoints").toUri() + "'");
+        start("application", "--jars", home.resolve("ages.jar").toUri().toString());
+        start("taskmanager");
+        visit(0, 10);
+        awaitVisitsPerAge(2);
+
+        // A newer jar does not end the job of this one.
+        flow.commands.done("flow package --to s3://lake/newer.jar " + file);
+        processes.getLast().destroyForcibly().onExit().join();
+        start("taskmanager");
+        visit(10, 20);
+        awaitVisitsPerAge(4);
+
+        assertThat(flow.commands.fails("flow run " + file)).contains("is packaged", "--replay");
+        flow.commands.done("flow stop ages --yes");
+        assertThat(flow.commands.done("user list")).doesNotContain("ages");
+    }
+
+    private void visit(int from, int to) {
+        for (int n = from; n < to; n++) {
+            flow.commands.done("kv put user/%d {\"age\":%d}".formatted(n, n % 5));
+            flow.commands.done("kv put visit/%d {\"who\":%<d}".formatted(n));
+        }
+    }
+
+    private void awaitVisitsPerAge(int count) {
+        flow.commands.until("kv get --prefix age/", "(?s)(\"n\":" + count + "}.*){5}");
     }
 
     /** Results are committed at checkpoints, which a frozen worker does not trigger. */
@@ -114,50 +182,28 @@ class ExternalClusterTest {
     }
 
     private void startFlink(String settings) throws IOException {
-        Path home = flow.cluster.home();
-        Stream.of(
-                        "user add flink",
-                        "role add flink",
-                        "user grant flink flink",
-                        "role grant flink readwrite meridian-system/flow/ --prefix --on system-files")
-                .forEach(flow.commands::done);
-        AccessKey key =
-                AccessKey.of(flow.commands.done("token create --user flink").strip());
-        Files.writeString(
-                home.resolve("config.yaml"),
-                """
-            rest: {address: 127.0.0.1, bind-address: 127.0.0.1, port: %d}
-            jobmanager: {bind-host: 127.0.0.1, rpc: {address: 127.0.0.1, port: %d}}
-            s3: {endpoint: "http://127.0.0.1:%d", region: us-east-1, path-style-access: true, access-key: "%s", secret-key: "%s"}
-            heartbeat.interval: 1s
-            taskmanager:
-              host: 127.0.0.1
-              bind-host: 127.0.0.1
-              cpu.cores: 1
-              memory: {task.heap.size: 256m, task.off-heap.size: 0m, managed.size: 256m, network.min: 64m, network.max: 64m, jvm-metaspace.size: 256m,
-                framework.heap.size: 128m, framework.off-heap.size: 128m, jvm-overhead.min: 192m, jvm-overhead.max: 192m}
-            """.formatted(port, port + 1, flow.cluster.port(0, "files"), key.id(), key.secret()) + settings);
-        start(JOB_MANAGER);
-        start("taskexecutor.TaskManagerRunner");
+        configure(settings);
+        start("jobmanager");
+        start("taskmanager");
     }
 
-    private void start(String main) throws IOException {
-        Path home = flow.cluster.home();
-        processes.add(new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "@" + Pipelines.WORKERS.resolve("worker.options"),
-                        "-Xmx512m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-XX:AOTCache=" + Pipelines.WORKERS.resolve("worker.aot"),
-                        "-Djava.io.tmpdir=" + home,
-                        "-cp",
-                        Pipelines.classPath(),
-                        "org.apache.flink.runtime." + main,
-                        "--configDir",
-                        home.toString())
+    private void configure(String settings) throws IOException {
+        Files.writeString(flow.cluster.home().resolve("config.yaml"), """
+            rest: {address: 127.0.0.1, bind-address: 127.0.0.1, port: %d}
+            jobmanager: {bind-host: 127.0.0.1, rpc: {address: 127.0.0.1, port: %d}}
+            taskmanager: {host: 127.0.0.1, bind-host: 127.0.0.1, numberOfTaskSlots: 2}
+            user.artifacts.base-dir: artifacts
+            heartbeat.interval: 1s
+            """.formatted(port, port + 1) + settings);
+    }
+
+    private void start(String role, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of("src/test/stock-flink", role, flow.cluster.home().toString()));
+        command.addAll(List.of(arguments));
+        processes.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(new File("target/" + main + ".log"))
+                .redirectOutput(new File("target/" + role + ".log"))
                 .start());
     }
 }

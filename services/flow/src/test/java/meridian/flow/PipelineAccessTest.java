@@ -3,13 +3,25 @@ package meridian.flow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.base.Bytes;
+import meridian.pipeline.Input;
+import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
+import meridian.server.HttpCall;
+import meridian.server.Json;
+import meridian.server.PipeRpc;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
@@ -79,5 +91,90 @@ class PipelineAccessTest {
 
     private String write(String prefix, String space, String key, String value) {
         return keys.write(new Output.Keys(prefix, space), ANNA, List.of(new WorkerApi.Entry(key, value)));
+    }
+
+    @Test
+    void a_lookup_finds_only_keys_with_its_prefix() {
+        new ClusterCommands(cluster).done("kv put in/a 1 --user root");
+
+        assertThat(keys.lookUp(new Input.Keys("in/", "default"), ANNA, "in/a").value())
+                .isEqualTo(Bytes.utf8("1"));
+        assertThat(keys.lookUp(new Input.Keys("in/b", "default"), ANNA, "in/a").value())
+                .isNull();
+    }
+
+    /** Saves a pipeline whose newest attempt is 7. */
+    private ServiceAccount deployed() {
+        FlowState state = new FlowState(cluster.node(0).state());
+        String text = "{name: t, sources: {a: {topic: a, columns: {id: int}}}, sinks: {a: {from: a, topic: b}}}";
+        state.update(txn -> {
+            state.deployment("t").put(txn, new Deployment("t", "id", 1, Deployment.Goal.PACKAGED, 1, 1, -1, 0));
+            state.version("t", 1)
+                    .put(
+                            txn,
+                            new Version(
+                                    1,
+                                    text,
+                                    "",
+                                    0,
+                                    "",
+                                    "",
+                                    new Plan(Map.of(), Map.of()),
+                                    List.of(),
+                                    Set.of(),
+                                    Map.of()));
+            state.fence("t").put(txn, new FlowState.Fence("t", 7, 7, 1));
+        });
+        return ServiceAccount.of(cluster.node(0), "t");
+    }
+
+    @Test
+    void a_delayed_write_of_a_task_is_refused_once_the_sink_has_advanced() throws IOException {
+        String token = deployed().renew(List.of(), 7).secret();
+        WorkerApi.Position start =
+                new WorkerApi.Position(Names.of("t").stagingPrefix() + "a/0", WorkerApi.Position.START);
+
+        assertThat(call(token, WorkerApi.CHECK_POSITION, start)).isEqualTo(200);
+        assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "9 0")))
+                .isEqualTo(200);
+
+        assertThat(call(token, WorkerApi.WRITE_KEYS, new WorkerApi.Entries("a", start, List.of())))
+                .isEqualTo(409);
+        assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "5 0")))
+                .isEqualTo(409);
+        assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "9 0")))
+                .as("a repetition")
+                .isEqualTo(200);
+    }
+
+    @Test
+    void only_a_token_of_the_newest_attempt_is_served_as_a_task() throws IOException {
+        ServiceAccount account = deployed();
+        String newest = account.renew(List.of(), 7).secret();
+
+        assertThat(checkFence(newest)).isEqualTo(200);
+        assertThat(checkFence(account.renew(List.of(), 6).secret())).isEqualTo(409);
+        assertThat(checkFence(new ClusterCommands(cluster)
+                        .done("token create --user anna")
+                        .strip()))
+                .isEqualTo(403);
+        assertThat(checkFence("guess")).isEqualTo(403);
+        account.revokeTokens(7);
+        assertThat(checkFence(newest)).isEqualTo(403);
+    }
+
+    private int checkFence(String token) throws IOException {
+        return call(token, WorkerApi.CHECK_FENCE, true);
+    }
+
+    private <Q> int call(String token, PipeRpc.Method<Q, ?> method, Q request) throws IOException {
+        return new HttpCall(
+                        "POST",
+                        "http://127.0.0.1:" + cluster.port(0, "flow") + WorkerApi.TASK_PATH + method.name(),
+                        Duration.ofMinutes(1))
+                .bearer(Optional.of(token))
+                .body("application/json", Json.encode(request))
+                .open(Optional.empty())
+                .status();
     }
 }

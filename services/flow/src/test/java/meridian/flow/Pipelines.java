@@ -128,7 +128,7 @@ final class Pipelines implements AutoCloseable {
         commands.done("flow list")
                 .lines()
                 .skip(1)
-                .filter(line -> !line.matches("\\S+ +(paused|stopped).*"))
+                .filter(line -> !line.matches("\\S+ +(paused|stopped|packaged).*"))
                 .map(line -> line.split(" ", 2)[0])
                 .forEach(name -> {
                     System.out.println(commands.done("flow show " + name) + commands.done("flow logs " + name));

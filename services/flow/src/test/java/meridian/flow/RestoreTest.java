@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import meridian.backup.BackupComponent;
 import meridian.base.Machine;
+import meridian.component.Buckets;
 import meridian.component.Topics;
 import meridian.pipeline.Names;
 import meridian.terminal.ClusterCommands;
@@ -165,5 +167,38 @@ class RestoreTest {
                 .filter(line -> line.contains("in/"))
                 .count();
         flow.commands.until("kv get total/all", ":" + keys + "}");
+    }
+
+    @Test
+    void a_backup_has_the_files_that_several_checkpoints_share(@TempDir Path backups) {
+        try (Pipelines flow = start(backups)) {
+            flow.topics("ids", "repeated");
+            flow.produce(
+                    "ids",
+                    IntStream.rangeClosed(0, 20_000)
+                            .mapToObj(n -> "{'id':" + n % 20_000 + "}")
+                            .toArray(String[]::new));
+            flow.run("""
+                name: repeated
+                checkpoint: 1s
+                sources: {ids: {topic: ids, columns: {id: string}}}
+                steps: {repeated: "SELECT SHA256(id) AS digest, MAX(id) AS id FROM ids GROUP BY SHA256(id) HAVING COUNT(*) = 2"}
+                sinks: {repeated: {from: repeated, topic: repeated, key: digest}}
+                """);
+            flow.awaitMessages("repeated", 1);
+            assertThat(flow.cluster.node(0).services().use(Buckets.class).list(Buckets.SYSTEM, "flow/", "", 100))
+                    .anyMatch(key -> key.contains("/shared/"));
+            flow.commands.done("backup now");
+
+            restore(flow, backups);
+            flow.commands.done("flow resume repeated");
+            flow.produce("ids", "{'id':7}");
+
+            assertThat(flow.awaitMessages("repeated", 2))
+                    .hasSize(2)
+                    .last()
+                    .asString()
+                    .contains("'id':'7'");
+        }
     }
 }

@@ -24,6 +24,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
@@ -99,9 +100,15 @@ final class LocalTopics implements Topics, AutoCloseable {
     }
 
     @Override
-    public void create(String topic, Map<String, String> settings) {
+    public void grow(String topic, int partitions) {
+        await(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions)))
+                .all());
+    }
+
+    @Override
+    public void create(String topic, int partitions, Map<String, String> settings) {
         Future<Void> created = admin().createTopics(
-                        List.of(new NewTopic(topic, Optional.of(1), Optional.empty()).configs(settings)))
+                        List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(settings)))
                 .all();
         try {
             await(created);

@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.io.Serializable;
 import java.net.URI;
 import java.util.Map;
 
@@ -9,7 +10,7 @@ import java.util.Map;
  * @param secret the user's password, or the value of the header; may be empty
  * @param header the HTTP header that carries the secret
  */
-public record Connection(URI url, String secret, String header) {
+public record Connection(URI url, String secret, String header) implements Serializable {
     private static final Map<String, Integer> DATABASE_PORTS =
             Map.of("postgres", 5432, "postgresql", 5432, "mysql", 3306, "mariadb", 3306);
 

@@ -48,6 +48,7 @@ public record Database(Connection connection, java.sql.Connection jdbc) implemen
         properties.putAll(options(connection));
         properties.put("user", connection.url().getUserInfo());
         properties.put("password", connection.secret());
+        loadDriver(connection);
         return new Database(
                 connection,
                 DriverManager.getConnection(
@@ -60,6 +61,20 @@ public record Database(Connection connection, java.sql.Connection jdbc) implemen
                                         connection.port(),
                                         connection.url().getRawPath()),
                         properties));
+    }
+
+    /** The JVM looks for drivers only once, and so misses those of later jobs in a task manager. */
+    private static void loadDriver(Connection connection) throws SQLException {
+        try {
+            Class.forName(
+                    switch (connection.url().getScheme()) {
+                        case "mysql" -> "com.mysql.cj.jdbc.Driver";
+                        case "mariadb" -> "org.mariadb.jdbc.Driver";
+                        default -> "org.postgresql.Driver";
+                    });
+        } catch (ClassNotFoundException e) {
+            throw new SQLException("There is no driver for " + connection, e);
+        }
     }
 
     /** The driver's properties in the URL. */

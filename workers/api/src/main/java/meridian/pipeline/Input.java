@@ -116,12 +116,7 @@ public sealed interface Input {
                                 "JSON that clients post to /PIPELINE/SOURCE."),
                         source.optional("files", Location.KIND, "A folder in a bucket.")
                                 .map(Files::new),
-                        source.optionalGroup(
-                                "keys",
-                                fields -> new Keys(
-                                        fields.required("prefix", Syntax.PREFIX, "The prefix of the keys."),
-                                        fields.value("space", Kinds.NAME, "default", "A Raft space.")),
-                                "Keys of the store, and their changes."),
+                        source.optionalGroup("keys", Input::keys, "Keys of the store, and their changes."),
                         source.optionalGroup(
                                 "http",
                                 fields -> new Http(
@@ -175,5 +170,11 @@ public sealed interface Input {
 
     static String table(Fields fields) {
         return fields.required("table", Syntax.TABLE, "The table.");
+    }
+
+    static Keys keys(Fields fields) {
+        return new Keys(
+                fields.required("prefix", Syntax.PREFIX, "The prefix of the keys."),
+                fields.value("space", Kinds.NAME, "default", "A Raft space."));
     }
 }

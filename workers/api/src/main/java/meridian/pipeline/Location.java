@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.net.URL;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,7 +17,7 @@ public record Location(String bucket, String path) {
     static final Kind<Location> KIND =
             Kind.of("a location such as s3://lake/orders", "s3://lake/orders", Location::parse);
 
-    private static Location parse(String text) {
+    public static Location parse(String text) {
         Matcher url = URL.matcher(text);
         Syntax.require(url.matches(), "not a location");
         return new Location(url.group(1), Objects.requireNonNullElse(url.group(2), ""));

@@ -60,6 +60,11 @@ public record Names(String pipeline, long epoch) {
         return position(stagingTopic) + "/";
     }
 
+    /** Returns the mark that has the delivered offset of a staged sink's partition, and the number of its rejected rows. */
+    public static String delivered(String stagingTopic, int partition) {
+        return stagingTopic + "/" + partition;
+    }
+
     public String rejects() {
         return prefix() + "rejects";
     }

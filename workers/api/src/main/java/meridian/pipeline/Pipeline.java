@@ -1,12 +1,14 @@
 package meridian.pipeline;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.server.config.Fields;
+import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
@@ -19,12 +21,20 @@ public record Pipeline(
         Optional<String> home,
         Duration checkpoint,
         int parallelism,
+        StateBackend stateBackend,
         Optional<Duration> stateTtl,
         Optional<Schedule> schedule,
         Map<String, Function> functions,
         Map<String, Source> sources,
+        Map<String, Lookup> lookups,
         Map<String, String> steps,
         Map<String, Sink> sinks) {
+
+    /** These are the names that Flink has for them. */
+    public enum StateBackend {
+        ROCKSDB,
+        HASHMAP
+    }
 
     /** A user-defined function in Java. */
     public record Function(Location jar, String className) {
@@ -52,6 +62,11 @@ public record Pipeline(
                         Kinds.number("a whole number from 1 to 128", 1, 128),
                         "1",
                         "Flink's parallelism."),
+                fields.value(
+                        "state-backend",
+                        Kind.oneOf(StateBackend.class),
+                        "rocksdb",
+                        "With hashmap the state must fit into the heap, and each checkpoint has all of it."),
                 fields.optional(
                         "state-ttl",
                         Kinds.PERIOD,
@@ -60,6 +75,7 @@ public record Pipeline(
                 fields.named(
                         "functions", Function::read, "Java functions, by their names in SQL. They need the root role."),
                 fields.named("sources", Source::read, "The inputs. Each is a table of its name."),
+                fields.named("lookups", Lookup::read, "The tables of lookup joins."),
                 fields.namedValues(
                         "steps",
                         Kinds.TEXT,
@@ -79,6 +95,21 @@ public record Pipeline(
                 .map(call -> call.group(2))
                 .distinct()
                 .toList();
+    }
+
+    /** Returns what its sources and lookups read, by their keys in the file. */
+    public Map<String, Input> inputs() {
+        Map<String, Input> inputs = new LinkedHashMap<>();
+        sources.forEach((source, each) -> inputs.put(Progress.source(source), each.input()));
+        lookups.forEach((lookup, each) -> inputs.put(Progress.lookup(lookup), each.input()));
+        return inputs;
+    }
+
+    /** Returns the key in the file of a source, a lookup or a step. */
+    public String partOf(String table) {
+        return sources.containsKey(table)
+                ? Progress.source(table)
+                : lookups.containsKey(table) ? Progress.lookup(table) : "steps." + table;
     }
 
     public boolean isBatch() {

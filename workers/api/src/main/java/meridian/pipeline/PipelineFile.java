@@ -76,7 +76,7 @@ public final class PipelineFile {
         require(!pipeline.sources().isEmpty(), "sources", "at least one is required");
         require(!pipeline.sinks().isEmpty(), "sinks", "at least one is required");
         require(
-                pipeline.sources().size()
+                pipeline.inputs().size()
                                 + pipeline.steps().size()
                                 + pipeline.sinks().size()
                         <= TABLES_MAX,
@@ -98,6 +98,8 @@ public final class PipelineFile {
             validateInput("sources." + name + ".", source);
             validateColumns("sources." + name + ".", source);
         });
+        requireIdentifiers("lookups", pipeline.lookups());
+        pipeline.lookups().forEach(this::validateLookup);
         pipeline.sinks().forEach((name, sink) -> validateSink("sinks." + name + ".", sink));
     }
 
@@ -154,6 +156,16 @@ public final class PipelineFile {
                     at + "mask." + column,
                     "a key can only be masked with hash");
         });
+    }
+
+    private void validateLookup(String name, Lookup lookup) {
+        String at = Progress.lookup(name);
+        require(
+                !pipeline.sources().containsKey(name) && !pipeline.steps().containsKey(name),
+                at,
+                "a source or a step has this name");
+        require(!lookup.columns().isEmpty(), at + ".columns", "at least one is required");
+        requireIdentifiers(at + ".columns", lookup.columns());
     }
 
     private void requireType(String path, Source source, String column, String type) {

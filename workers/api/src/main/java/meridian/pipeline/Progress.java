@@ -52,4 +52,8 @@ public record Progress(boolean running, Map<String, Map<String, Long>> values, M
     public static String sink(String name) {
         return "sinks." + name;
     }
+
+    public static String lookup(String name) {
+        return "lookups." + name;
+    }
 }

@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.io.Serializable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +13,13 @@ public final class WorkerApi {
     /** Ends the error of a pipeline that cannot continue. */
     public static final String REPLAY_ADVICE =
             "Start again with `meridian flow replay`, which writes duplicates to topics and files, and does not see what was deleted meanwhile.";
+
+    public static final String JOB_JAR = "job.jar";
+
+    /** Tasks on an external cluster post their calls to this path on the port of webhooks, followed by the method's name. */
+    public static final String TASK_PATH = "/_tasks/";
+
+    public static final int TASK_REQUEST_BYTES_MAX = 4 << 20;
 
     // From the node to the worker.
     public static final Method<Definition, Plan> CHECK = new Method<>("check", Definition.class, Plan.class);
@@ -27,17 +35,34 @@ public final class WorkerApi {
     /** Deletes checkpoints and replication slots. */
     public static final Method<Launch, Boolean> CLEAN_UP = new Method<>("clean-up", Launch.class, Boolean.class);
 
-    // From the worker to the node. All but READ_KEYS fail once a newer attempt has begun.
+    /** Writes a jar that runs the pipeline without a worker, as the object {@link #JOB_JAR} of the attempt. */
+    public static final Method<Launch, Boolean> PACKAGE = new Method<>("package", Launch.class, Boolean.class);
+
+    // These go from the worker to the node. All but the reads of keys fail once a newer attempt has begun.
     public static final Method<Boolean, Boolean> CHECK_FENCE =
             new Method<>("check-fence", Boolean.class, Boolean.class);
     public static final Method<Checkpoint, Boolean> SAVE_CHECKPOINT =
             new Method<>("save-checkpoint", Checkpoint.class, Boolean.class);
     public static final Method<Entry, Boolean> SAVE_MARK = new Method<>("save-mark", Entry.class, Boolean.class);
     public static final Method<KeyQuery, KeyPage> READ_KEYS = new Method<>("read-keys", KeyQuery.class, KeyPage.class);
+    public static final Method<Boolean, Marks> READ_MARKS = new Method<>("read-marks", Boolean.class, Marks.class);
+
+    public static final Method<Position, Boolean> CHECK_POSITION =
+            new Method<>("check-position", Position.class, Boolean.class);
+    public static final Method<Advance, Boolean> ADVANCE = new Method<>("advance", Advance.class, Boolean.class);
+
+    public static final Method<KeyLookup, KeyChange> LOOK_UP_KEY =
+            new Method<>("look-up-key", KeyLookup.class, KeyChange.class);
+
     /** Returns why an entry can never be written, or an empty string. */
     public static final Method<Entries, String> WRITE_KEYS = new Method<>("write-keys", Entries.class, String.class);
 
     private WorkerApi() {}
+
+    /** Returns the size of Flink's managed memory in a worker with this heap. RocksDB and batch operators use it. */
+    public static long managedBytes(long heapBytes) {
+        return Math.max(256 << 20, heapBytes / 2);
+    }
 
     /**
      * @param jars local files with the pipeline's functions
@@ -50,6 +75,21 @@ public final class WorkerApi {
     }
 
     /**
+     * The addresses of one node.
+     *
+     * @param isNear whether it is in the region of the pipeline's own node
+     */
+    public record Node(String kafka, String filesUrl, String flowUrl, boolean isNear) implements Serializable {}
+
+    /** The credentials of the pipeline's service account: its token, and the same as an S3 access key. */
+    public record Login(String token, String keyId, String keySecret) implements Serializable {
+        @Override
+        public String toString() {
+            return keyId;
+        }
+    }
+
+    /**
      * Addresses and credentials.
      *
      * @param authorities the CAs of the nodes, in PEM; empty without TLS
@@ -57,25 +97,15 @@ public final class WorkerApi {
      */
     public record Environment(
             Map<String, String> kafka,
-            Map<String, String> s3,
+            List<Node> nodes,
+            Login login,
             String authorities,
             Map<String, Connection> connections,
-            String maskKey) {
+            String maskKey)
+            implements Serializable {
         /** For planning, which creates clients but sends no request. */
         public static final Environment NONE = new Environment(
-                Map.of("bootstrap.servers", "127.0.0.1:1"),
-                Map.of(
-                        "s3.endpoint",
-                        "http://127.0.0.1:1",
-                        "s3.region",
-                        "none",
-                        "s3.access-key",
-                        "none",
-                        "s3.secret-key",
-                        "none"),
-                "",
-                Map.of(),
-                "none");
+                Map.of("bootstrap.servers", "127.0.0.1:1"), List.of(), new Login("", "", ""), "", Map.of(), "none");
 
         public Connection connection(String name) {
             return Objects.requireNonNull(connections.get(name), name);
@@ -100,7 +130,7 @@ public final class WorkerApi {
             Map<String, Long> startMillis,
             long transactionTimeoutMillis,
             int parallelism) {
-        public static final Attempt NONE = new Attempt("", "", 0, 0, "s3://none/none", Map.of(), 1, 1);
+        public static final Attempt NONE = new Attempt("none", "none", 0, 0, "s3://none/none", Map.of(), 1, 1);
     }
 
     /**
@@ -164,5 +194,19 @@ public final class WorkerApi {
     /** @param value null to delete the key */
     public record Entry(String key, @Nullable String value) {}
 
-    public record Entries(String sink, List<Entry> entries) {}
+    public record Entries(String sink, Position position, List<Entry> entries) {}
+
+    /**
+     * The mark of a sink's partition, as a delivery has last seen it. A write is refused once the mark has changed, so neither a delayed
+     * request nor a task that was frozen overwrites newer rows.
+     */
+    public record Position(String mark, String value) {
+        public static final String START = "0 0";
+    }
+
+    public record Advance(Position from, String to) {}
+
+    public record Marks(Map<String, String> values) {}
+
+    public record KeyLookup(String lookup, String key) {}
 }

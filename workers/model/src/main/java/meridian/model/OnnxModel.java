@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import meridian.analysis.ModelCard;
+import meridian.base.Machine;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,12 @@ record OnnxModel(OrtSession session, Map<String, TensorInfo> tensors, List<Model
     /** The runtime would send telemetry to its vendor. Its API can only disable that after it has started. */
     @SuppressWarnings("restricted") // Java has no other way to set a variable of its own process.
     private static OrtEnvironment withoutTelemetry() {
+        if (Machine.variable("ORT_DISABLE_TELEMETRY").isPresent()) {
+            return OrtEnvironment.getEnvironment();
+        }
+        Refusal.unless(
+                Runtime.version().feature() >= 22,
+                "ONNX models need the environment variable ORT_DISABLE_TELEMETRY=1 in the processes of the Flink cluster.");
         Linker linker = Linker.nativeLinker();
         try (Arena arena = Arena.ofConfined()) {
             linker.downcallHandle(

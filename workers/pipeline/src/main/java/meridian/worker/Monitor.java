@@ -7,21 +7,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.base.Machine;
 import meridian.pipeline.Progress;
-import meridian.worker.connect.Connectors;
+import meridian.worker.connect.ConnectorTask;
+import meridian.worker.connect.Report;
 import meridian.worker.job.Counters;
 
 /** Collects the counters and errors of the job and the connectors. */
-final class Monitor implements Connectors.Listener {
+final class Monitor {
     /** As long as the default heartbeat interval of an external cluster, at which its counters change. */
     private static final Duration RATE_WINDOW = Duration.ofSeconds(10);
 
-    private final Map<String, Map<String, Long>> values = new ConcurrentSkipListMap<>();
-    private final Map<String, Progress.PartError> errors = new ConcurrentSkipListMap<>();
+    final Report report = new Report();
+
     private final Map<String, Deque<Sample>> samples = new HashMap<>();
     private final AtomicBoolean running = new AtomicBoolean();
     private Supplier<CompletableFuture<Map<String, Object>>> accumulators =
@@ -45,7 +45,8 @@ final class Monitor implements Connectors.Listener {
 
     synchronized void update(Map<String, Object> newest) {
         requested = CompletableFuture.completedFuture(newest);
-        Counters.collect(newest, values);
+        Counters.collect(newest, report.progress(false).values());
+        report.update(ConnectorTask.reports(newest));
     }
 
     /** It does not wait for Flink, so the counters are those that the previous call has requested. */
@@ -54,9 +55,11 @@ final class Monitor implements Connectors.Listener {
             update(requested.exceptionally(_ -> Map.of()).join());
             requested = accumulators.get();
         }
-        values.forEach((part, counters) -> Optional.ofNullable(counters.get(Progress.RECORDS))
-                .ifPresent(records -> counters.put(Progress.RATE, rate(part, records))));
-        return new Progress(running.get(), values, errors);
+        Progress progress = report.progress(running.get());
+        progress.values()
+                .forEach((part, counters) -> Optional.ofNullable(counters.get(Progress.RECORDS))
+                        .ifPresent(records -> counters.put(Progress.RATE, rate(part, records))));
+        return progress;
     }
 
     private long rate(String part, long records) {
@@ -66,20 +69,5 @@ final class Monitor implements Connectors.Listener {
         recent.removeIf(sample -> now.nanos - sample.nanos > RATE_WINDOW.toNanos());
         return Math.round(
                 (records - recent.getFirst().records) * 1e9 / Math.max(1, now.nanos - recent.getFirst().nanos));
-    }
-
-    @Override
-    public void set(String part, String name, long value) {
-        values.computeIfAbsent(part, _ -> new ConcurrentSkipListMap<>()).put(name, value);
-    }
-
-    @Override
-    public void failed(String part, String error) {
-        errors.put(part, new Progress.PartError(error, Machine.clock().unixMillis(), true));
-    }
-
-    @Override
-    public void recovered(String part) {
-        errors.computeIfPresent(part, (_, last) -> new Progress.PartError(last.message(), last.millis(), false));
     }
 }

@@ -1,10 +1,13 @@
 package meridian.worker;
 
+import java.io.File;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -16,16 +19,19 @@ import meridian.pipeline.Pipeline;
 import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
-import meridian.worker.common.Folders;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
+import meridian.worker.connect.ConnectorTask;
 import meridian.worker.connect.Connectors;
 import meridian.worker.connect.ReplicationSlot;
 import meridian.worker.engine.ExternalFlink;
+import meridian.worker.engine.JobJar;
 import meridian.worker.engine.RunningJob;
 import meridian.worker.job.Compiler;
 import meridian.worker.job.Sinks;
 import meridian.worker.patch.EmbeddedFlink;
+import meridian.worker.storage.Folders;
+import meridian.worker.storage.Storage;
 import org.apache.flink.client.program.ClusterClient;
 import org.apache.flink.core.execution.RecoveryClaimMode;
 import org.apache.flink.core.fs.FileStatus;
@@ -78,7 +84,7 @@ final class PipelineRun {
         this.monitor = monitor;
         this.schedule = schedule;
         this.stop = stop;
-        this.connectors = new Connectors(pipeline, launch, node, monitor, stop::completeExceptionally);
+        this.connectors = new Connectors(pipeline, launch, node, monitor.report, stop::completeExceptionally);
         this.results = launch.marks().getOrDefault(RESULTS, attempt.folder() + "/" + attempt.number() + "/" + RESULTS);
     }
 
@@ -105,26 +111,30 @@ final class PipelineRun {
     /** Returns whether the pipeline has finished. */
     private boolean execute() throws Exception {
         ExternalFlink.Predecessor predecessor = external.takeOver(launch.marks());
-        CompletableFuture<ClusterClient<?>> cluster = launch.cluster().isEmpty()
-                ? EmbeddedFlink.start(attempt.parallelism(), this::saveOrHalt)
-                : CompletableFuture.completedFuture(external.connect(launch.cluster()));
-        CompletableFuture<?> sourcesReady = connectors.start();
-        Compiler.Jobs jobs = new Compiler(launch.definition(), launch.environment(), attempt)
-                .compile(external.jobName(pipeline.name()), results);
+        CompletableFuture<ClusterClient<?>> cluster = isExternal()
+                ? CompletableFuture.completedFuture(
+                        ExternalFlink.requireSameVersion(external.connect(launch.cluster())))
+                : EmbeddedFlink.start(attempt.parallelism(), this::saveOrHalt);
+        CompletableFuture<?> sourcesReady = CompletableFuture.completedFuture(true);
+        if (!isExternal()) {
+            sourcesReady = connectors.startSources(Connectors.Share.ALL, true);
+            connectors.startSinks(Connectors.Share.ALL);
+        }
+        Compiler compiler = new Compiler(launch.definition(), launch.environment(), attempt);
+        Compiler.Jobs jobs = compiler.compile(
+                external.jobName(pipeline.name()), results, Optional.of(launch).filter(_ -> isExternal()));
         if (!launch.plan().stateNotIn(jobs.plan()).isEmpty()) {
             throw PipelineException.permanent(
                     "This version of Meridian plans the SQL differently. `meridian flow check` shows which state would be lost.");
         }
-        if (!await(sourcesReady)) {
+        if (!await(sourcesReady) || !runConnectors(cluster.join(), compiler, ConnectorTask.Phase.BEFORE)) {
             return false;
         }
         if (jobs.batch().isPresent() && !launch.marks().containsKey(RESULTS)) {
-            RunningJob batch = submit(cluster.join(), jobs.batch().get());
             monitor.setRunning();
-            if (!await(batch.result())) {
+            if (!complete(cluster.join(), jobs.batch().get())) {
                 return false;
             }
-            monitor.update(batch.awaitSuccess());
             node.mark(RESULTS, results);
         }
         if (!(predecessor.finished() && pipeline.isBatch()) && !launch.marks().containsKey(WRITTEN)) {
@@ -136,10 +146,40 @@ final class PipelineRun {
         }
         expire();
         deleteCheckpoints();
-        return await(connectors.finishDeliveries());
+        return runConnectors(cluster.join(), compiler, ConnectorTask.Phase.AFTER)
+                && await(connectors.finishDeliveries(Connectors.Share.ALL));
     }
 
-    private RunningJob submit(ClusterClient<?> cluster, JobGraph graph) {
+    private boolean isExternal() {
+        return !launch.cluster().isEmpty();
+    }
+
+    private boolean runConnectors(ClusterClient<?> cluster, Compiler compiler, ConnectorTask.Phase phase)
+            throws IOException {
+        return !isExternal()
+                || !phase.isNeededBy(pipeline)
+                || complete(cluster, compiler.connectors(external.jobName(pipeline.name()), launch, phase));
+    }
+
+    /** Runs a job to its end. Returns false if the pipeline is stopped first. */
+    private boolean complete(ClusterClient<?> cluster, JobGraph graph) throws IOException {
+        RunningJob running = submit(cluster, graph);
+        if (!await(running.result())) {
+            return false;
+        }
+        monitor.update(running.awaitSuccess());
+        return true;
+    }
+
+    private RunningJob submit(ClusterClient<?> cluster, JobGraph graph) throws IOException {
+        if (isExternal()) {
+            File jar = new File(System.getProperty("java.io.tmpdir"), WorkerApi.JOB_JAR);
+            if (!jar.exists()) {
+                JobJar.write(launch.definition(), Map.of(), new FileOutputStream(jar));
+            }
+            graph.getUserJars().clear();
+            graph.addJar(Path.fromLocalFile(jar));
+        }
         RunningJob submitted = RunningJob.submit(cluster, graph);
         job = submitted;
         monitor.follow(() -> cluster.getAccumulators(submitted.id()));
@@ -151,12 +191,12 @@ final class PipelineRun {
     private boolean stream(ClusterClient<?> cluster, JobGraph graph, String checkpoint) throws Exception {
         if (!checkpoint.isEmpty()) {
             LOG.info("Restoring {}", checkpoint);
-            graph.setSavepointRestoreSettings(
-                    SavepointRestoreSettings.forPath(checkpoint, true, RecoveryClaimMode.NO_CLAIM));
+            graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(
+                    Storage.path(attempt, checkpoint + "/_metadata").toString(), true, RecoveryClaimMode.NO_CLAIM));
         }
         transactionsOpenSince = Machine.clock().unixMillis();
         RunningJob running = submit(cluster, graph);
-        if (!launch.cluster().isEmpty()) {
+        if (isExternal()) {
             external.markSubmitted(running.id(), transactionsOpenSince, launch.cluster());
         }
         while (await(
@@ -185,9 +225,9 @@ final class PipelineRun {
 
     private void shutDown(RunningJob running) throws Exception {
         if (stop.join()) {
-            running.drain(attempt.folder() + "/" + attempt.number());
+            running.drain(Storage.ofAttempt(attempt).toString());
             monitor.update(running.awaitSuccess());
-            connectors.finishDeliveries().get(CANCEL_SECONDS, TimeUnit.SECONDS);
+            connectors.finishDeliveries(Connectors.Share.ALL).get(CANCEL_SECONDS, TimeUnit.SECONDS);
         } else if (checkpoint(running)) {
             Thread.sleep(COMMIT_DELAY);
         }
@@ -212,7 +252,7 @@ final class PipelineRun {
             }
             return false;
         }
-        if (!launch.cluster().isEmpty()) {
+        if (isExternal()) {
             save(external.pointer(attempt.number(), checkpoint.join()));
         }
         transactionsOpenSince = triggered;
@@ -232,7 +272,7 @@ final class PipelineRun {
      */
     private void saveOrHalt(String pointer) {
         try {
-            save(pointer);
+            save(Storage.url(new Path(pointer)));
         } catch (RuntimeException e) {
             LOG.error("Failed to save a checkpoint: {}", PipelineException.describe(e));
             Runtime.getRuntime().halt(1);
@@ -268,8 +308,8 @@ final class PipelineRun {
 
     /** Deletes the checkpoints of earlier attempts. */
     private void deleteCheckpoints() throws IOException {
-        Folders.delete(new Path(attempt.folder()), object -> {
-            String path = object.getPath().toString();
+        Folders.delete(Storage.path(attempt, attempt.folder()), object -> {
+            String path = Storage.url(object.getPath());
             return !path.startsWith(results)
                     && Long.parseLong(path.substring(attempt.folder().length() + 1)
                                     .split("/", 2)[0])
@@ -282,6 +322,7 @@ final class PipelineRun {
         for (Map.Entry<String, Sink> sink : pipeline.sinks().entrySet()) {
             if (sink.getValue().retention().isPresent()) {
                 Sinks.expire(
+                        attempt,
                         pipeline,
                         sink.getKey(),
                         transactionsOpenSince
@@ -292,7 +333,7 @@ final class PipelineRun {
 
     /** Removes what a stopped pipeline has outside the node's reach. */
     static void cleanUp(WorkerApi.Launch launch, NodeClient node) throws Exception {
-        Path folder = new Path(launch.attempt().folder());
+        Path folder = Storage.path(launch.attempt(), launch.attempt().folder());
         List<FileStatus> objects = Folders.objects(folder, _ -> true);
         node.checkFence();
         for (FileStatus object : objects) {

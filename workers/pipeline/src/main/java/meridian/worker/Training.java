@@ -10,10 +10,8 @@ import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Json;
 import meridian.server.PipeRpc;
-import meridian.worker.common.Folders;
 import meridian.worker.common.KafkaClients;
 import meridian.worker.common.NodeClient;
-import org.apache.flink.core.fs.Path;
 
 /** The run from which the JVM creates the worker's AOT cache. It needs no cluster. */
 public final class Training {
@@ -45,7 +43,7 @@ public final class Training {
                         WorkerApi.Environment.NONE,
                         Map.of("events", List.of("{\"id\":1,\"name\":\"a\",\"amount\":1,\"seen\":1}")),
                         1),
-                new NodeClient(new PipeRpc(OutputStream.nullOutputStream())));
+                NodeClient.overPipe(new PipeRpc(OutputStream.nullOutputStream())));
         KafkaClients kafka = new KafkaClients(Map.of(
                 "bootstrap.servers",
                 "127.0.0.1:1",
@@ -57,7 +55,6 @@ public final class Training {
                 "200"));
         // Each fails, after it has loaded most classes of its client.
         Stream.<Callable<?>>of(
-                        () -> Folders.dataObjects(new Path("s3://lake/windows")),
                         () -> kafka.consumer("events"),
                         () -> kafka.admin()
                                 .describeTopics(List.of("events"))

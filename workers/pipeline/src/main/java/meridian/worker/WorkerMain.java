@@ -1,18 +1,9 @@
 package meridian.worker;
 
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import meridian.base.Bytes;
 import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PipeRpc;
@@ -24,9 +15,8 @@ import meridian.worker.job.Compiler;
 import meridian.worker.job.PreviewRows;
 import meridian.worker.patch.EmbeddedFlink;
 import meridian.worker.patch.FlinkPatches;
+import meridian.worker.storage.Storage;
 import org.apache.flink.client.program.ClusterClient;
-import org.apache.flink.configuration.Configuration;
-import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.util.function.FunctionWithException;
 
@@ -38,7 +28,7 @@ public final class WorkerMain {
         PipeRpc rpc = new PipeRpc(System.out);
         System.setOut(System.err);
         FlinkPatches.check();
-        NodeClient node = new NodeClient(rpc);
+        NodeClient node = NodeClient.overPipe(rpc);
         Monitor monitor = new Monitor();
         CompletableFuture<Boolean> stop = new CompletableFuture<>();
         CheckpointSchedule schedule = new CheckpointSchedule();
@@ -50,12 +40,17 @@ public final class WorkerMain {
         serve(rpc, WorkerApi.CHECK, WorkerMain::check);
         serve(rpc, WorkerApi.PREVIEW, request -> preview(request, node));
         serve(rpc, WorkerApi.RUN, launch -> {
-            connect(launch.environment());
+            connect(launch);
             return new PipelineRun(launch, node, monitor, schedule, stop).run();
         });
         serve(rpc, WorkerApi.CLEAN_UP, launch -> {
-            connect(launch.environment());
+            connect(launch);
             PipelineRun.cleanUp(launch, node);
+            return true;
+        });
+        serve(rpc, WorkerApi.PACKAGE, launch -> {
+            connect(launch);
+            PackagedJob.write(launch);
             return true;
         });
         rpc.serve(System.in);
@@ -79,14 +74,14 @@ public final class WorkerMain {
     }
 
     static Plan check(WorkerApi.Definition definition) {
-        FileSystem.initialize(Configuration.fromMap(WorkerApi.Environment.NONE.s3()), null);
+
         return new Compiler(definition, WorkerApi.Environment.NONE, WorkerApi.Attempt.NONE)
-                .compile("check", WorkerApi.Attempt.NONE.folder())
+                .compile("check", WorkerApi.Attempt.NONE.folder(), Optional.empty())
                 .plan();
     }
 
     static WorkerApi.Preview preview(WorkerApi.PreviewRequest request, NodeClient node) throws Exception {
-        connect(request.environment());
+
         CompletableFuture<ClusterClient<?>> cluster = EmbeddedFlink.start(1, _ -> {});
         JobGraph job = new Compiler(request.definition(), request.environment(), WorkerApi.Attempt.NONE)
                 .preview(new Sampler(request, node)::sample, request.records());
@@ -94,29 +89,7 @@ public final class WorkerMain {
         return PreviewRows.take();
     }
 
-    static void connect(WorkerApi.Environment environment) throws IOException, GeneralSecurityException {
-        if (!environment.authorities().isEmpty()) {
-            trust(environment.authorities());
-        }
-        FileSystem.initialize(Configuration.fromMap(environment.s3()), null);
-    }
-
-    /** Flink's S3 file system uses only the JVM's trust store. */
-    private static void trust(String pem) throws IOException, GeneralSecurityException {
-        String password = "changeit";
-        KeyStore store = KeyStore.getInstance(
-                Path.of(System.getProperty("java.home"), "lib", "security", "cacerts")
-                        .toFile(),
-                password.toCharArray());
-        for (Certificate authority : CertificateFactory.getInstance("X.509")
-                .generateCertificates(new ByteArrayInputStream(Bytes.utf8(pem).array()))) {
-            store.setCertificateEntry("meridian-" + store.size(), authority);
-        }
-        Path file = Files.createTempFile("trust", ".store");
-        try (OutputStream out = Files.newOutputStream(file)) {
-            store.store(out, password.toCharArray());
-        }
-        System.setProperty("javax.net.ssl.trustStore", file.toString());
-        System.setProperty("javax.net.ssl.trustStorePassword", password);
+    private static void connect(WorkerApi.Launch launch) {
+        new Storage(launch.attempt().pipelineId(), launch.environment()).register();
     }
 }

@@ -86,7 +86,7 @@ class PlanningTest {
                                                 .map(each -> each.replace('\'', '"'))
                                                 .toList()),
                                 100),
-                        new NodeClient(new PipeRpc(OutputStream.nullOutputStream())))
+                        NodeClient.overPipe(new PipeRpc(OutputStream.nullOutputStream())))
                 .tables();
     }
 
@@ -177,5 +177,48 @@ class PlanningTest {
                 .map(row -> row.get(1))
                 .containsExactly(
                         "rule", "n > 0", "type of n", "type of n", "type of seen", "format", "format", "format");
+    }
+
+    @Test
+    void a_row_that_fails_in_an_expression_becomes_a_dead_letter() throws Exception {
+        Map<String, List<List<String>>> tables = preview(
+                "SELECT name, SUM(CAST(name AS INT) / (n - 1)) AS n FROM events GROUP BY name",
+                "{'name':'x'}",
+                "{'name':'4','n':1}",
+                "{'name':'8','card':'12345678'}");
+
+        assertThat(tables.get("sinks.result")).containsExactly(List.of("name", "n"), List.of("8", "2"));
+        assertThat(tables.get("rejects"))
+                .filteredOn(row -> row.getFirst().equals("sinks.result"))
+                .map(row -> row.get(2))
+                .satisfiesExactly(
+                        cast -> assertThat(cast).contains("'x'"),
+                        division -> assertThat(division).contains("by zero"));
+    }
+
+    @Test
+    void another_state_backend_loses_the_keyed_state() {
+        WorkerApi.Definition onHeap =
+                new WorkerApi.Definition(pipeline(SUM).text() + "state-backend: hashmap", List.of());
+
+        assertThat(WorkerMain.check(pipeline(SUM)).stateNotIn(WorkerMain.check(onHeap)))
+                .containsExactly("GroupAggregate for sinks.result");
+    }
+
+    private static Plan withLookup(String sql) {
+        return WorkerMain.check(new WorkerApi.Definition(
+                pipeline(sql).text() + "lookups: {users: {keys: {prefix: user/}, columns: {key: string, age: int}}}",
+                List.of()));
+    }
+
+    @Test
+    void a_lookup_in_keys_can_only_be_joined_by_its_key() {
+        String join =
+                "SELECT name, age FROM (SELECT *, PROCTIME() AS arrived FROM events) e JOIN users FOR SYSTEM_TIME AS OF e.arrived u ON ";
+
+        assertThat(withLookup(join + "u.key = 'user/' || name").tables()).containsKey("users");
+        assertThatThrownBy(() -> withLookup(join + "age = n")).hasMessageContaining("must compare its column `key`");
+        assertThatThrownBy(() -> withLookup("SELECT key AS name FROM users"))
+                .hasMessageContaining("FOR SYSTEM_TIME AS OF");
     }
 }

@@ -10,11 +10,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509TrustManager;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.server.CertifiedKey;
+import meridian.server.JdkTls;
 import meridian.server.Refusal;
 
 /**
@@ -26,10 +25,8 @@ record TrustFiles(Path folder) {
     static TrustFiles write(Path folder, Bytes authorities, Disk disk) {
         TrustFiles files = new TrustFiles(folder);
         try {
-            TrustManagerFactory defaults = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            defaults.init((KeyStore) null);
             List<X509Certificate> all = new ArrayList<>(CertifiedKey.certificates(authorities));
-            all.addAll(List.of(((X509TrustManager) defaults.getTrustManagers()[0]).getAcceptedIssuers()));
+            all.addAll(JdkTls.defaultAuthorities());
             // Unlike PKCS #12, this format can be read without its password.
             KeyStore store = KeyStore.getInstance("JKS");
             store.load(null, null);

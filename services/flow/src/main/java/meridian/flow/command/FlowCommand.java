@@ -21,7 +21,9 @@ abstract class FlowCommand extends RemoteCommand {
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request) {
-        boolean plans = request instanceof FlowApi.Deploy || request instanceof FlowApi.Sample;
+        boolean plans = request instanceof FlowApi.Deploy
+                || request instanceof FlowApi.Sample
+                || request instanceof FlowApi.Packaging;
         return call.send(plans ? cluster.waiting(PLANNING_TIMEOUT) : cluster, request);
     }
 
@@ -55,7 +57,7 @@ abstract class FlowCommand extends RemoteCommand {
                             case PENDING -> ++pendingPolls < PENDING_MAX.dividedBy(POLL_INTERVAL);
                             case STARTING, STOPPING -> true;
                             case RUNNING -> status.batch();
-                            case DEGRADED, RESTARTING, PAUSED, STOPPED, FINISHED, FAILED -> false;
+                            case DEGRADED, RESTARTING, PAUSED, STOPPED, FINISHED, PACKAGED, FAILED -> false;
                         };
                 if (!waits && !StatusText.reason(status).isEmpty()) {
                     throw new Failure(StatusText.headline(status) + " " + StatusText.reason(status));

@@ -42,6 +42,7 @@ public final class FlowCommands {
                                         CommandEntry.of("check", () -> new Check()),
                                         CommandEntry.of("preview", () -> new Preview()),
                                         CommandEntry.of("run", () -> new Run()),
+                                        CommandEntry.of("package", () -> new Pack()),
                                         ApiCommand.lines("logs", FlowApi.LOGS, "flow logs sales"),
                                         CommandEntry.of("versions", () -> new PipelineCommands.Versions()),
                                         CommandEntry.of("pause", () -> new PipelineCommands.Pause()),
@@ -167,6 +168,28 @@ public final class FlowCommands {
             StatusText.print(deployed, screen);
             screen.print("Deployed version " + deployed.version() + " of pipeline \"" + deployed.name() + "\".");
             wait.forPipeline(cluster, deployed.name(), screen);
+        }
+    }
+
+    @Command(
+            description = "Writes a job jar, for the Flink Kubernetes operator or a managed Flink.",
+            footer = {
+                "",
+                "The jar contains the pipeline's credentials and the secrets of its connections.",
+                "",
+                "Examples:",
+                "  meridian flow package sales.yaml --to s3://jobs/sales.jar"
+            })
+    private static final class Pack extends FileCommand {
+        @Option(names = "--to", required = true, paramLabel = "URL", description = "The object to write.")
+        private String to = "";
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            FlowApi.Checked packaged = send(cluster, FlowApi.PACKAGE, new FlowApi.Packaging(read(file.path()), to));
+            StatusText.print(packaged, screen);
+            screen.print(
+                    "Wrote version " + packaged.version() + " of pipeline \"" + packaged.name() + "\" to " + to + ".");
         }
     }
 

@@ -24,7 +24,8 @@ final class StatusText {
         return "Pipeline \"" + status.name() + "\" "
                 + switch (status.state()) {
                     case FINISHED, FAILED -> "has " + status.state().label();
-                    case PENDING, PAUSED, STOPPED -> "is " + status.state().label();
+                    case PENDING, PAUSED, STOPPED, PACKAGED ->
+                        "is " + status.state().label();
                     case STARTING, RUNNING, DEGRADED, RESTARTING, STOPPING ->
                         "is " + status.state().label() + " on " + status.node();
                 }

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import meridian.base.Machine;
@@ -105,7 +106,8 @@ final class ChangeCapture implements Extractor {
     }
 
     /** Returns when the engine has failed. */
-    private void watch(CompletableFuture<Throwable> failure) throws SQLException {
+    private void watch(CompletableFuture<Throwable> failure)
+            throws SQLException, InterruptedException, ExecutionException {
         try (Database database =
                 connection.isPostgres() && source.time().isPresent() ? Database.open(connection) : null) {
             boolean seesSender = database != null && ReplicationSlot.maySeeSender(database);
@@ -114,7 +116,7 @@ final class ChangeCapture implements Extractor {
             for (long polls = 1;
                     failure.thenApply(_ -> false)
                             .completeOnTimeout(true, POLL_SECONDS, TimeUnit.SECONDS)
-                            .join();
+                            .get();
                     polls++) {
                 if (polls % POLLS_PER_VERIFICATION == 0) {
                     verify();

@@ -33,8 +33,7 @@ interface Extractor {
             String slot) {
         return switch (input) {
             case Input.Keys _ -> new KeyExtractor(name, source, node);
-            case Input.Http http ->
-                new HttpExtractor(environment.connection(http.connection()), http).repeated(source.every());
+            case Input.Http http -> HttpExtractor.of(http, environment).repeated(source.every());
             case Input.Jdbc jdbc ->
                 new TableExtractor(
                                 environment.connection(jdbc.connection()),

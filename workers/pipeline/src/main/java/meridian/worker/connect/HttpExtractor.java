@@ -8,15 +8,21 @@ import java.time.Duration;
 import java.util.List;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Input;
+import meridian.pipeline.WorkerApi;
 import meridian.server.HttpCall;
+import meridian.worker.common.Nodes;
 import meridian.worker.common.PipelineException;
 
 /** One GET request. The position is the response's ETag. Redirects are not followed, since they could lead to any address. */
-record HttpExtractor(Connection connection, Input.Http input) implements Extractor {
+record HttpExtractor(Connection connection, Input.Http input, HttpClient client) implements Extractor {
     private static final int BODY_BYTES_MAX = 16 << 20;
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    static HttpExtractor of(Input.Http input, WorkerApi.Environment environment) {
+        HttpClient.Builder client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        Nodes.trust(environment).ifPresent(client::sslContext);
+        return new HttpExtractor(environment.connection(input.connection()), input, client.build());
+    }
 
     @Override
     public void run(Staging staging) throws IOException, InterruptedException {
@@ -48,7 +54,7 @@ record HttpExtractor(Connection connection, Input.Http input) implements Extract
             request.header("If-None-Match", etag);
         }
         try {
-            return request.fetch(CLIENT, BODY_BYTES_MAX);
+            return request.fetch(client, BODY_BYTES_MAX);
         } catch (IOException e) {
             throw new PipelineException("The request to connection " + input.connection() + " failed", e);
         }

@@ -43,16 +43,17 @@ record KeyExtractor(String name, Source source, NodeClient node) implements Extr
         WorkerApi.KeyPage page =
                 node.call(WorkerApi.READ_KEYS, new WorkerApi.KeyQuery(name, revision, from, isSnapshot));
         for (WorkerApi.KeyChange change : page.changes()) {
-            ObjectNode record = change.value() == null
-                    ? JSON.createObjectNode()
-                    : fields(change.value().toUtf8());
-            staging.add(
-                    record.put("key", change.key().toUtf8())
-                            .put("revision", change.revision())
-                            .retain(source.columns().keySet()),
-                    change.value() == null);
+            staging.add(record(change).retain(source.columns().keySet()), change.value() == null);
         }
         return page;
+    }
+
+    static ObjectNode record(WorkerApi.KeyChange change) {
+        return (change.value() == null
+                        ? JSON.createObjectNode()
+                        : fields(change.value().toUtf8()))
+                .put("key", change.key().toUtf8())
+                .put("revision", change.revision());
     }
 
     private static ObjectNode fields(String value) {

@@ -15,9 +15,9 @@ import meridian.base.Machine;
 import meridian.pipeline.Input;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
-import meridian.worker.common.Horizon;
 import meridian.worker.common.KafkaClients;
 import meridian.worker.common.PipelineException;
+import meridian.worker.storage.Horizon;
 import org.apache.flink.util.function.ThrowingRunnable;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -48,7 +48,7 @@ final class SourceWatch {
     private final String part;
     private final Source source;
     private final String object;
-    private final Connectors.Listener listener;
+    private final Report report;
     private final long started = Machine.clock().unixMillis();
     private final Map<TopicPartition, PartitionProgress> partitions = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> committed = new HashMap<>();
@@ -57,22 +57,28 @@ final class SourceWatch {
     private volatile long extracted;
 
     /** @param object receives the horizon */
-    SourceWatch(String part, Source source, String object, Connectors.Listener listener) {
+    SourceWatch(String part, Source source, String object, Report report) {
         this.part = part;
         this.source = source;
         this.object = object;
-        this.listener = listener;
+        this.report = report;
     }
 
     void extractorCaughtUp(long asOfMillis) {
         extracted = asOfMillis;
     }
 
-    /** @param name the source's topic. Files have none: if their storage stalls, the job cannot read the horizon either */
-    void start(Optional<String> name, String group, Duration checkpoint, KafkaClients kafka) {
-        name.ifPresent(found -> repeat(() -> watchTopic(found, group, kafka)));
+    /**
+     * Returns two loops, which run until they are interrupted.
+     *
+     * @param name the source's topic. Files have none: if their storage stalls, the job cannot read the horizon either
+     */
+    List<Runnable> loops(Optional<String> name, String group, Duration checkpoint, KafkaClients kafka) {
         Duration pause = source.every().orElse(source.input() instanceof Input.Keys ? KEYS_POLL : Duration.ZERO);
-        repeat(() -> publish(name.isPresent(), pause.plus(checkpoint).plus(REPORTED)));
+        return List.of(
+                () -> name.ifPresent(found -> repeat(() -> watchTopic(found, group, kafka))),
+                () -> repeat(
+                        () -> publish(name.isPresent(), pause.plus(checkpoint).plus(REPORTED))));
     }
 
     private PartitionProgress progressSince(long millis) {
@@ -80,19 +86,16 @@ final class SourceWatch {
     }
 
     private void repeat(ThrowingRunnable<Exception> work) {
-        Thread.ofPlatform().name("watch " + part).daemon().start(() -> {
-            while (true) {
-                try {
-                    work.run();
-                } catch (Exception e) {
-                    LOG.warn(
-                            "Failed to check whether {} is caught up; retrying: {}",
-                            part,
-                            PipelineException.describe(e));
-                    LockSupport.parkNanos(INTERVAL.toNanos());
-                }
+        while (!Thread.currentThread().isInterrupted()) {
+            try {
+                work.run();
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            } catch (Exception e) {
+                LOG.warn("Failed to check whether {} is caught up; retrying: {}", part, PipelineException.describe(e));
+                LockSupport.parkNanos(INTERVAL.toNanos());
             }
-        });
+        }
     }
 
     private void publish(boolean hasTopic, Duration reportedAfter) throws IOException, InterruptedException {
@@ -103,7 +106,7 @@ final class SourceWatch {
             List<PartitionProgress> all = hasTopic ? List.copyOf(partitions.values()) : List.of(progressSince(now));
             Duration stall = Duration.ofMillis(now
                     - all.stream().mapToLong(PartitionProgress::advanced).min().orElse(started));
-            listener.set(part, Progress.STALLED, stall.compareTo(reportedAfter) < 0 ? 0 : stall.toSeconds());
+            report.set(part, Progress.STALLED, stall.compareTo(reportedAfter) < 0 ? 0 : stall.toSeconds());
             long horizon =
                     all.stream().mapToLong(PartitionProgress::horizon).min().orElse(0);
             if (horizon > published.unixMillis() && published.unixMillis() < now + RENEWAL.toMillis()) {

@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Types;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import meridian.pipeline.Connection;
@@ -35,14 +36,14 @@ record TableExtractor(Connection connection, Input.Jdbc input, Set<String> colum
             }
             query.setFetchSize(FETCH_ROWS);
             for (ResultSet rows = query.executeQuery(); rows.next(); ) {
-                staging.add(record(rows), false);
+                staging.add(record(rows, columns), false);
                 position = rows.getString(columns.size() + 1);
             }
         }
         staging.commit(position);
     }
 
-    private ObjectNode record(ResultSet row) throws SQLException {
+    static ObjectNode record(ResultSet row, Collection<String> columns) throws SQLException {
         ObjectNode record = JSON.createObjectNode();
         for (String column : columns) {
             int index = record.size() + 1;

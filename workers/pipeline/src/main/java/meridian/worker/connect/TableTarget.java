@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Database;
+import meridian.pipeline.WorkerApi;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
 
@@ -65,7 +66,8 @@ record TableTarget(Database database, String table, NodeClient node) implements 
     }
 
     @Override
-    public Optional<String> write(List<Target.Change> changes) throws IOException, SQLException {
+    public Optional<String> write(WorkerApi.Position position, List<Target.Change> changes)
+            throws IOException, SQLException {
         // Rows of an earlier version may have other columns.
         Map<String, List<JsonNode>> bySql = new TreeMap<>();
         for (Target.Change change : changes) {
@@ -79,7 +81,7 @@ record TableTarget(Database database, String table, NodeClient node) implements 
             for (Map.Entry<String, List<JsonNode>> each : bySql.entrySet()) {
                 execute(each.getKey(), each.getValue());
             }
-            node.checkFence();
+            node.call(WorkerApi.CHECK_POSITION, position);
             database.jdbc().commit();
             return Optional.empty();
         } catch (SQLException e) {
@@ -92,7 +94,7 @@ record TableTarget(Database database, String table, NodeClient node) implements 
         }
     }
 
-    private static List<String> columns(JsonNode row) {
+    static List<String> columns(JsonNode row) {
         return row.propertyStream().map(Map.Entry::getKey).toList();
     }
 
@@ -105,24 +107,28 @@ record TableTarget(Database database, String table, NodeClient node) implements 
                         : "ON DUPLICATE KEY UPDATE " + database.join(columns, "%s = VALUES(%<s)", ", "));
     }
 
-    /** The database converts texts to the types of its columns. */
     private void execute(String sql, List<JsonNode> rows) throws SQLException {
         try (PreparedStatement statement = database.jdbc().prepareStatement(sql)) {
             for (JsonNode row : rows) {
-                int index = 0;
-                for (JsonNode value : row) {
-                    statement.setObject(
-                            ++index,
-                            switch (value.getNodeType()) {
-                                case NULL -> null;
-                                case BOOLEAN -> value.booleanValue();
-                                case ARRAY, OBJECT -> value.toString();
-                                default -> value.asText();
-                            });
-                }
+                bind(statement, row);
                 statement.addBatch();
             }
             statement.executeBatch();
+        }
+    }
+
+    /** The database converts texts to the types of its columns. */
+    static void bind(PreparedStatement statement, JsonNode row) throws SQLException {
+        int index = 0;
+        for (JsonNode value : row) {
+            statement.setObject(
+                    ++index,
+                    switch (value.getNodeType()) {
+                        case NULL -> null;
+                        case BOOLEAN -> value.booleanValue();
+                        case ARRAY, OBJECT -> value.toString();
+                        default -> value.asText();
+                    });
         }
     }
 

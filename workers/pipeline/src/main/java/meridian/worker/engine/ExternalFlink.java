@@ -12,16 +12,18 @@ import java.util.regex.Pattern;
 import meridian.base.Machine;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Json;
-import meridian.worker.common.Folders;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
+import meridian.worker.patch.FlinkPatches;
+import meridian.worker.storage.Folders;
+import meridian.worker.storage.Storage;
+import org.apache.flink.FlinkVersion;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
 import org.apache.flink.client.deployment.StandaloneClusterId;
 import org.apache.flink.client.program.ClusterClient;
 import org.apache.flink.client.program.rest.RestClusterClient;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.client.JobStatusMessage;
 
 /**
@@ -63,6 +65,16 @@ public record ExternalFlink(NodeClient node, WorkerApi.Attempt attempt) {
         }
     }
 
+    /** A job graph contains serialized objects of Flink, which only the same minor version can read. */
+    public static ClusterClient<?> requireSameVersion(ClusterClient<?> cluster) {
+        String version = FlinkPatches.versionOf((RestClusterClient<?>) cluster);
+        if (!version.startsWith(FlinkVersion.current() + ".")) {
+            throw new PipelineException("The cluster runs Flink " + version + ", but `flow run --cluster` needs "
+                    + FlinkVersion.current() + ".x");
+        }
+        return cluster;
+    }
+
     public String jobName(String pipeline) {
         return pipeline + " (" + attempt.pipelineId() + ", attempt " + attempt.number() + ")";
     }
@@ -89,7 +101,7 @@ public record ExternalFlink(NodeClient node, WorkerApi.Attempt attempt) {
             }
         }
         Optional<String> newest =
-                Folders.objects(new Path(attempt.folder() + "/" + previous.attempt), _ -> true).stream()
+                Folders.objects(Storage.path(attempt, attempt.folder() + "/" + previous.attempt), _ -> true).stream()
                         .map(object -> METADATA.matcher(object.getPath().toString()))
                         .filter(Matcher::matches)
                         .map(name -> Long.valueOf(name.group(1)))

@@ -26,8 +26,7 @@ public record RunningJob(ClusterClient<?> cluster, JobID id, CompletableFuture<J
 
     /** Emits the open windows, commits everything, and finishes the job. */
     public void drain(String folder) {
-        cluster.stopWithSavepoint(id, true, folder, SavepointFormatType.CANONICAL)
-                .join();
+        cluster.stopWithSavepoint(id, true, folder, SavepointFormatType.NATIVE).join();
     }
 
     public CompletableFuture<?> cancel() {

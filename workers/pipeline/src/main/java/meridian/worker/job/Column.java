@@ -63,12 +63,13 @@ record Column(
     /** Scaling a number such as 1e999999999 would take minutes. */
     private static final int DIGITS_MAX = 400;
 
+    /** @param sqlType has passed {@link SqlText#check} */
     static Column of(String name, String sqlType, @Nullable String fallback) {
         // This parser has a lexer of its own, so the text is restricted to what both read alike.
         LogicalType type = !sqlType.matches("[\\w\\s,()<>`]+")
                 ? new NullType()
                 : LogicalTypeParser.parse(
-                        SqlText.expression(sqlType.equalsIgnoreCase("timestamp") ? "timestamp(3)" : sqlType),
+                        sqlType.equalsIgnoreCase("timestamp") ? "timestamp(3)" : sqlType,
                         ClassLoader.getPlatformClassLoader());
         if (!type.isNullable() || !(SCALARS.contains(type.getTypeRoot()) || NESTED.contains(type.getTypeRoot()))) {
             throw new PipelineException(

@@ -14,8 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.model.Scorer;
@@ -29,15 +28,15 @@ import meridian.pipeline.Plan;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
-import meridian.worker.common.Folders;
-import meridian.worker.common.Horizon;
-import meridian.worker.common.PipelineException;
+import meridian.worker.connect.ConnectorTask;
+import meridian.worker.storage.Folders;
+import meridian.worker.storage.Horizon;
+import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.core.fs.FileStatus;
-import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
@@ -57,11 +56,9 @@ import org.apache.flink.util.function.FunctionUtils;
 
 /**
  * Compiles a pipeline. Sources and steps become views, and a user's text is only ever planned as a query or an expression
- * over them. The job itself connects to nothing but the cluster's topics and buckets.
+ * over them. The sources and sinks of the job are all topics or buckets; other systems are behind staging topics.
  */
 public final class Compiler {
-    private static final Pattern POSITION =
-            Pattern.compile("(?:From|[Aa]t) line (\\d+), column \\d+(?: to line \\d+, column \\d+)?[:.]? ?");
 
     private final PipelineFile file;
     private final Pipeline pipeline;
@@ -71,6 +68,8 @@ public final class Compiler {
     private final WorkerApi.Environment environment;
     private final WorkerApi.Attempt attempt;
     private final Names names;
+    private final Storage storage;
+    private final Map<String, List<String>> stepInputs;
     private final Map<String, Plan.Table> tables = new LinkedHashMap<>();
     /** The table of each part of the pipeline. */
     private final Map<String, Table> views = new LinkedHashMap<>();
@@ -99,6 +98,16 @@ public final class Compiler {
     }
 
     public Compiler(WorkerApi.Definition definition, WorkerApi.Environment environment, WorkerApi.Attempt attempt) {
+        this(definition, environment, attempt, SqlText.check(PipelineFile.parse(definition.text())));
+    }
+
+    private Compiler(
+            WorkerApi.Definition definition,
+            WorkerApi.Environment environment,
+            WorkerApi.Attempt attempt,
+            Map<String, List<String>> stepInputs) {
+        this.stepInputs = stepInputs;
+        this.storage = new Storage(attempt.pipelineId(), environment).register();
         this.file = PipelineFile.parse(definition.text());
         this.pipeline = file.pipeline();
         this.jars = definition.jars();
@@ -115,21 +124,57 @@ public final class Compiler {
         Thread.currentThread().setContextClassLoader(functions);
     }
 
-    /** @param results the folder for the results of a batch job */
-    public Jobs compile(String jobName, String results) {
-        JobBuilder streaming = new JobBuilder(
-                pipeline,
-                attempt.parallelism(),
-                false,
-                Optional.of(attempt.folder() + "/" + attempt.number()),
-                functions);
-        JobBuilder computing = pipeline.isBatch()
-                ? new JobBuilder(pipeline, attempt.parallelism(), true, Optional.empty(), functions)
-                : streaming;
+    private JobBuilder newJob(JobBuilder.Mode mode) {
+        return new JobBuilder(pipeline, attempt, storage, mode, functions);
+    }
+
+    /**
+     * Compiles the jobs that a worker supervises.
+     *
+     * @param results the folder for the results of a batch job
+     * @param external is present if the connectors run on an external cluster
+     */
+    public Jobs compile(String jobName, String results, Optional<WorkerApi.Launch> external) {
+        JobBuilder streaming = newJob(JobBuilder.Mode.SUPERVISED);
+        JobBuilder computing = pipeline.isBatch() ? newJob(JobBuilder.Mode.BATCH) : streaming;
+        connect(computing, streaming, results);
+        if (pipeline.isBatch()) {
+            return new Jobs(
+                    Optional.of(computing.build(jobName, jars)),
+                    streaming.build(jobName, jars),
+                    new Plan(tables, Map.of()));
+        }
+        external.ifPresent(launch -> ConnectorTask.addTo(streaming.streams, launch, ConnectorTask.Phase.DURING));
+        return new Jobs(Optional.empty(), streaming.build(jobName, jars), new Plan(tables, streaming.state));
+    }
+
+    /** Compiles a job that has only connectors. */
+    public JobGraph connectors(String jobName, WorkerApi.Launch launch, ConnectorTask.Phase phase) {
+        JobBuilder job = newJob(JobBuilder.Mode.TRANSIENT);
+        ConnectorTask.addTo(job.streams, launch, phase);
+        return job.build(jobName, List.of());
+    }
+
+    /** Plans a packaged pipeline with the Flink that has called its main method. That hides its lexer, but a worker has checked the SQL. */
+    public static void executePackaged(WorkerApi.Definition definition, WorkerApi.Launch launch) throws Exception {
+        Map<String, List<String>> inputs = new HashMap<>();
+        launch.plan().tables().forEach((name, table) -> inputs.put(name, table.inputs()));
+        Compiler compiler = new Compiler(definition, launch.environment(), launch.attempt(), inputs);
+        JobBuilder job = compiler.newJob(JobBuilder.Mode.PACKAGED);
+        compiler.connect(job, job, launch.attempt().folder());
+        ConnectorTask.addTo(job.streams, launch, ConnectorTask.Phase.DURING);
+        job.streams.executeAsync(compiler.pipeline.name());
+    }
+
+    /** Adds the sources and the steps to one job, and the sinks to the other. Only a batch pipeline has two. */
+    private void connect(JobBuilder computing, JobBuilder streaming, String results) {
         define(computing, (name, source, parser) -> read(computing, name, source, parser));
         relateSources();
         Sinks sinks = new Sinks(streaming, pipeline, environment, attempt);
-        BatchResults batch = new BatchResults(streaming, results);
+        BatchResults batch = new BatchResults(streaming, Storage.path(attempt, results));
+        BiFunction<String, List<DataStream<RowData>>, DataStream<RowData>> deadLetters = (part, all) ->
+                pipeline.isBatch() ? batch.transfer(part, all, Prepare.REJECTS.getTypeInfo()) : RowErrors.union(all);
+        List<DataStream<RowData>> errors = new ArrayList<>();
         Map<List<?>, DataStream<RowData>> planned = new HashMap<>();
         pipeline.sinks()
                 .forEach((name, sink) -> at(Progress.sink(name), () -> {
@@ -143,20 +188,23 @@ public final class Compiler {
                                     ? computing.inserts(table)
                                     : computing.changes(table, sink.key()));
                     computing.assignStateIds(rows.getTransformation(), part);
+                    List<DataStream<RowData>> failed = RowErrors.of(part, rows);
+                    if (!failed.isEmpty()) {
+                        errors.add(RowErrors.counted(part, deadLetters.apply("errors." + name, failed)));
+                    }
                     return sinks.write(
                             name,
                             sink,
-                            pipeline.isBatch() ? batch.transfer(part, rows, InternalTypeInfo.of(type)) : rows,
+                            pipeline.isBatch() ? batch.transfer(part, List.of(rows), InternalTypeInfo.of(type)) : rows,
                             type);
                 }));
         rejects.forEach((name, rows) -> sinks.writeRejects(
-                name, pipeline.isBatch() ? batch.transfer(Progress.source(name), rows, rows.getType()) : rows));
-        return pipeline.isBatch()
-                ? new Jobs(
-                        Optional.of(computing.build(jobName, jars)),
-                        streaming.build(jobName, jars),
-                        new Plan(tables, Map.of()))
-                : new Jobs(Optional.empty(), streaming.build(jobName, jars), new Plan(tables, streaming.state));
+                Progress.source(name),
+                pipeline.source(name).rejects(),
+                deadLetters.apply(Progress.source(name), List.of(rows))));
+        if (!errors.isEmpty()) {
+            sinks.writeRejects("steps", Optional.empty(), RowErrors.union(errors));
+        }
     }
 
     /** Makes the sources of each step wait for each other, and counts late rows in the first step that combines their watermarks. */
@@ -190,7 +238,7 @@ public final class Compiler {
 
     /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
     public JobGraph preview(Samples samples, int records) {
-        JobBuilder job = new JobBuilder(pipeline, 1, pipeline.isBatch(), Optional.empty(), functions);
+        JobBuilder job = newJob(pipeline.isBatch() ? JobBuilder.Mode.BATCH : JobBuilder.Mode.TRANSIENT);
         define(job, (name, source, parser) -> {
             Optional<List<byte[]>> sample = samples.of(name, source);
             List<RowData> rows = new ArrayList<>();
@@ -200,7 +248,7 @@ public final class Compiler {
                                 rows.add(parser.parse(json, StringData.fromString("sample"), rows.size() + 1L, false)));
             } else {
                 for (FileStatus object :
-                        Folders.dataObjects(new Path(source.input().describe()))) {
+                        Folders.dataObjects(Storage.path(attempt, source.input().describe()))) {
                     if (rows.size() < records) {
                         try (ObjectReader.Cursor reader =
                                 ObjectReader.open(source.format().orElseThrow(), parser, object.getPath())) {
@@ -219,8 +267,13 @@ public final class Compiler {
                     .assignTimestampsAndWatermarks(WatermarkStrategy.<RowData>noWatermarks()
                             .withTimestampAssigner((row, _) -> parser.timestamp(row)));
         });
-        views.forEach((part, table) -> at(part, () -> PreviewRows.collect(part, job.changes(table, List.of()))));
-        rejects.values().forEach(rows -> PreviewRows.collect("rejects", rows));
+        List<DataStream<RowData>> deadLetters = new ArrayList<>(rejects.values());
+        views.forEach((part, table) -> at(part, () -> {
+            DataStream<RowData> rows = job.changes(table, List.of());
+            deadLetters.addAll(RowErrors.of(part, rows));
+            return PreviewRows.collect(part, rows);
+        }));
+        deadLetters.forEach(rows -> PreviewRows.collect("rejects", rows));
         return job.build("preview", jars);
     }
 
@@ -237,25 +290,19 @@ public final class Compiler {
                 }));
         pipeline.sources().forEach((name, source) -> {
             String part = Progress.source(name);
-            RecordParser parser = new RecordParser(
-                    source,
-                    source.columns().entrySet().stream()
-                            .map(each -> at(
-                                    part + ".columns." + each.getKey(),
-                                    () -> Column.of(
-                                            each.getKey(),
-                                            each.getValue(),
-                                            source.defaults().get(each.getKey()))))
-                            .toList());
+            RecordParser parser = new RecordParser(source, columns(part, source.columns(), source.defaults()));
             DataStream<RowData> parsed = at(part, () -> inputs.read(name, source, parser));
             DataStream<RowData> checked = at(part + ".require", () -> require(job, source, parsed));
-            register(job, part, name, at(part, () -> prepare(job, name, source, parser, checked)), List.of());
+            register(job, part, name, at(part, () -> prepare(job, name, source, parser, checked)));
         });
-        pipeline.steps().forEach((name, sql) -> {
-            String part = "steps." + name;
-            SqlText text = at(part, () -> SqlText.query(sql));
-            register(job, part, name, at(part, () -> job.tables.sqlQuery(sql)), text.inputs(tables.keySet()));
-        });
+        LookupTables lookups = LookupTables.of(job);
+        pipeline.lookups()
+                .forEach((name, lookup) -> describe(
+                        name,
+                        lookups.create(job, name, lookup, columns(Progress.lookup(name), lookup.columns(), Map.of()))));
+        pipeline.steps()
+                .forEach((name, sql) ->
+                        register(job, "steps." + name, name, at("steps." + name, () -> job.tables.sqlQuery(sql))));
         pipeline.sinks().forEach((name, sink) -> {
             Table from = job.tables.from(quote(sink.from()));
             views.put(
@@ -263,37 +310,50 @@ public final class Compiler {
                     at(
                             Progress.sink(name) + ".where",
                             () -> sink.where()
-                                    .map(sql -> from.where(Expressions.callSql(SqlText.expression(sql))))
+                                    .map(sql -> from.where(Expressions.callSql(sql)))
                                     .orElse(from)));
         });
     }
 
-    private void register(JobBuilder job, String part, String name, Table table, List<String> inputs) {
+    private List<Column> columns(String part, Map<String, String> types, Map<String, String> defaults) {
+        return types.entrySet().stream()
+                .map(each -> at(
+                        part + ".columns." + each.getKey(),
+                        () -> Column.of(each.getKey(), each.getValue(), defaults.get(each.getKey()))))
+                .toList();
+    }
+
+    private void register(JobBuilder job, String part, String name, Table table) {
         job.tables.createTemporaryView(quote(name), table);
         views.put(part, table);
+        describe(name, table);
+    }
+
+    private void describe(String name, Table table) {
         Map<String, String> columns = new LinkedHashMap<>();
         Rows.typeOf(table)
                 .getFields()
                 .forEach(field ->
                         columns.put(field.getName(), field.getType().copy(true).asSummaryString()));
-        tables.put(name, new Plan.Table(inputs, columns));
+        tables.put(name, new Plan.Table(stepInputs.getOrDefault(name, List.of()), columns));
     }
 
-    private static String quote(String name) {
+    static String quote(String name) {
         return "`" + name + "`";
     }
 
     private DataStream<RowData> read(JobBuilder job, String name, Source source, RecordParser parser) {
         String part = Progress.source(name);
         WatermarkStrategy<RowData> watermarks = source.time()
-                .map(time -> Watermarks.of(time, Horizon.object(attempt, name), horizonsOf(name))
+                .map(time -> Watermarks.of(storage, time, Horizon.object(attempt, name), horizonsOf(name))
                         .withTimestampAssigner((row, _) -> parser.timestamp(row)))
                 .orElseGet(WatermarkStrategy::noWatermarks);
         String id = job.stateId("position of " + part + " in " + source.input().describe(), source.isBounded());
         if (source.input() instanceof Input.Files(Location location)) {
             Format format = source.format().orElseThrow();
-            var files = new ObjectSource(object -> ObjectReader.open(format, parser, object), parser.producedType())
-                    .of(location.toString(), source.every());
+            var files = new ObjectSource(
+                            storage, object -> ObjectReader.open(format, parser, object), parser.producedType())
+                    .of(Storage.path(attempt, location.toString()), source.every());
             if (source.isBounded() || source.time().isEmpty()) {
                 return job.streams.fromSource(files, watermarks, part).uid(id);
             }
@@ -325,7 +385,7 @@ public final class Compiler {
         ApiExpression broken = Expressions.nullOf(DataTypes.STRING());
         for (String condition : source.require().reversed()) {
             broken = Expressions.ifThenElse(
-                    Expressions.callSql(SqlText.requirement(condition)).isTrue(),
+                    Expressions.callSql(condition).isTrue(),
                     broken,
                     Expressions.lit(condition).cast(DataTypes.STRING()));
         }
@@ -362,7 +422,7 @@ public final class Compiler {
             Rows.Json key = new Rows.Json(type, unique.key());
             rows = rows.keyBy(row -> Bytes.wrap(key.serialize(row)).toUtf8(), Types.STRING)
                     .filter(new CountingFilter.FirstOfKey(part, unique.within()))
-                    .uid(job.stateId("unique keys of " + part, unique.key()));
+                    .uid(job.stateId("unique keys of " + part, List.of(unique.key(), pipeline.stateBackend())));
         }
         Schema.Builder schema = Schema.newBuilder();
         source.time().ifPresent(time -> schema.watermark(time.column(), Expressions.sourceWatermark()));
@@ -374,22 +434,7 @@ public final class Compiler {
                 : job.tables.fromDataStream(rows, schema.build());
     }
 
-    /** Reports a failure as an error at this key of the file. */
     private <T> T at(String path, Callable<T> work) {
-        try {
-            return work.call();
-        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
-            Matcher position = POSITION.matcher(PipelineException.causes(e).toString());
-            String message = (e instanceof ClassNotFoundException ? "the jar has no class " : "")
-                    + PipelineException.describe(e)
-                            .replaceFirst("Was expecting.*", "")
-                            .replaceFirst(
-                                    "^Table sink .* doesn't support consuming .* produced by node (\\w+).*",
-                                    "its rows are updated by $1, so it needs a key, and cannot write files");
-            throw PipelineException.permanent(file.error(
-                    path,
-                    position.find() ? Integer.parseInt(position.group(1)) : 0,
-                    POSITION.matcher(message).replaceAll("").strip()));
-        }
+        return new FileErrors(file).at(path, work);
     }
 }

@@ -40,8 +40,8 @@ abstract class CountingFilter extends RichFilterFunction<RowData> implements Che
 
     /** Passes and counts all rows. */
     static final class All extends CountingFilter {
-        All(String part) {
-            super(part, Progress.RECORDS);
+        All(String part, String counter) {
+            super(part, counter);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package meridian.worker.job;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,10 @@ import java.util.stream.Stream;
 import meridian.pipeline.Names;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
+import meridian.pipeline.WorkerApi;
+import meridian.server.config.Kind;
+import meridian.worker.patch.JobResources;
+import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.configuration.Configuration;
@@ -50,51 +55,108 @@ final class JobBuilder {
     private static final Pattern RETRACTING =
             Pattern.compile("\\w*GroupAggregate|GroupTableAggregate|Rank|Deduplicate|Join|MultiJoin|SortLimit|Limit");
 
+    final Storage storage;
     final StreamExecutionEnvironment streams;
     final StreamTableEnvironment tables;
     final Map<String, String> state = new LinkedHashMap<>();
     private final IdentityHashMap<Transformation<?>, String> lineages = new IdentityHashMap<>();
     private final ClassLoader functions;
+    private final Optional<Path> checkpoints;
+
+    /** One backend cannot restore the checkpoints of the other, so it is a part of the id of keyed state. */
+    private final Pipeline.StateBackend backend;
 
     /** Their ids. */
     private final List<String> updatingSources;
 
-    /** @param checkpoints their folder, if the job has any */
-    JobBuilder(Pipeline pipeline, int parallelism, boolean batch, Optional<String> checkpoints, ClassLoader functions) {
-        Configuration settings = Configuration.fromMap(Map.of(
-                "execution.runtime-mode", batch ? "BATCH" : "STREAMING",
-                "parallelism.default", Integer.toString(parallelism),
-                "pipeline.max-parallelism", "128",
-                "pipeline.object-reuse", "true",
-                "restart-strategy.type", "none",
-                "state.backend.type", "hashmap",
-                "table.local-time-zone", "UTC",
-                "table.dynamic-table-options.enabled", "false",
-                "table.exec.sink.require-on-conflict", "false",
-                "table.exec.state.ttl",
-                        pipeline.stateTtl().orElse(Duration.ZERO).toMillis() + " ms"));
-        // These are planned on the JobManager, which gets a finished job graph here.
-        Stream.of("adaptive-broadcast-join", "skewed-join-optimization")
-                .forEach(name -> settings.setString("table.optimizer." + name + ".strategy", "none"));
-        checkpoints.ifPresent(folder -> Map.of(
-                        "dir", folder,
-                        "create-subdir", "false",
-                        "interval", NO_PERIODIC_CHECKPOINTS,
-                        "data-inline-threshold", "1 mb",
-                        "externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION")
-                .forEach((name, value) -> settings.setString("execution.checkpointing." + name, value)));
+    /** Determines how a job is executed, and who takes its checkpoints. */
+    enum Mode {
+        BATCH,
+        /** It is a streaming job without checkpoints. */
+        TRANSIENT,
+        /** The worker triggers the checkpoints, and the node restarts the job. */
+        SUPERVISED,
+        /** The settings of the cluster determine where the checkpoints are, and how it restarts the job. */
+        PACKAGED
+    }
+
+    JobBuilder(Pipeline pipeline, WorkerApi.Attempt attempt, Storage storage, Mode mode, ClassLoader functions) {
+        Configuration settings = settings(pipeline, attempt, mode);
+        this.storage = storage;
+        this.backend = pipeline.stateBackend();
+        this.checkpoints = Optional.of(Storage.ofAttempt(attempt)).filter(_ -> mode == Mode.SUPERVISED);
         this.functions = functions;
         this.updatingSources = pipeline.sources().keySet().stream()
                 .filter(name -> pipeline.source(name).isUpdating())
                 .map(Progress::source)
                 .toList();
-        streams = new StreamExecutionEnvironment(settings, functions);
+        streams = mode == Mode.PACKAGED
+                ? StreamExecutionEnvironment.getExecutionEnvironment(settings)
+                : new StreamExecutionEnvironment(settings, functions);
         tables = StreamTableEnvironment.create(
                 streams,
                 EnvironmentSettings.newInstance()
                         .withConfiguration(settings)
                         .withClassLoader(functions)
                         .build());
+    }
+
+    private static Configuration settings(Pipeline pipeline, WorkerApi.Attempt attempt, Mode mode) {
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "execution.runtime-mode",
+                mode == Mode.BATCH ? "BATCH" : "STREAMING",
+                "parallelism.default",
+                Integer.toString(attempt.parallelism()),
+                "pipeline.max-parallelism",
+                "128",
+                "pipeline.object-reuse",
+                "true",
+                "table.local-time-zone",
+                "UTC",
+                "table.dynamic-table-options.enabled",
+                "false",
+                "table.exec.state.ttl",
+                pipeline.stateTtl().orElse(Duration.ZERO).toMillis() + " ms"));
+        // These are planned on the JobManager, which gets a finished job graph here.
+        Stream.of("adaptive-broadcast-join", "skewed-join-optimization")
+                .forEach(name -> settings.put("table.optimizer." + name + ".strategy", "none"));
+        if (mode == Mode.SUPERVISED || mode == Mode.PACKAGED) {
+            settings.putAll(Map.of(
+                    "state.backend.type",
+                    Kind.written(pipeline.stateBackend()),
+                    // The first access to each key would otherwise read a block of each level.
+                    "state.backend.rocksdb.use-bloom-filter",
+                    "true",
+                    "state.backend.rocksdb.memory.partitioned-index-filters",
+                    "true",
+                    "execution.checkpointing.incremental",
+                    "true",
+                    "execution.checkpointing.mode",
+                    "EXACTLY_ONCE"));
+        }
+        settings.putAll(
+                switch (mode) {
+                    case BATCH, TRANSIENT -> Map.of("restart-strategy.type", "none");
+                    case SUPERVISED ->
+                        Map.of(
+                                "restart-strategy.type",
+                                "none",
+                                "execution.checkpointing.dir",
+                                Storage.ofAttempt(attempt).toString(),
+                                "execution.checkpointing.create-subdir",
+                                "false",
+                                "execution.checkpointing.interval",
+                                NO_PERIODIC_CHECKPOINTS,
+                                "execution.checkpointing.data-inline-threshold",
+                                "100 kb",
+                                "execution.checkpointing.externalized-checkpoint-retention",
+                                "RETAIN_ON_CANCELLATION");
+                    case PACKAGED ->
+                        Map.of(
+                                "execution.checkpointing.interval",
+                                pipeline.checkpoint().toMillis() + " ms");
+                });
+        return Configuration.fromMap(settings);
     }
 
     /** Fails if the table has updates. */
@@ -172,6 +234,7 @@ final class JobBuilder {
                             withoutNumber(String.valueOf(operator.getDescription())),
                             types,
                             lineage,
+                            backend,
                             tables.getConfig().getIdleStateRetention().isZero()));
             operator.setUid(lineage);
         } else if (withoutNumber(operator.getName()).matches("Calc|Correlate") && followsUpdates(operator)) {
@@ -195,13 +258,14 @@ final class JobBuilder {
     }
 
     /** The planner numbers its operators. */
-    private static String withoutNumber(String text) {
+    static String withoutNumber(String text) {
         return text.replaceAll("^\\[\\d+]:|\\[\\d+]$", "");
     }
 
     JobGraph build(String name, List<String> jars) {
         StreamGraph graph = streams.getStreamGraph();
         graph.setJobName(name);
+        checkpoints.ifPresent(folder -> JobResources.storeCheckpoints(graph, folder, storage));
         JobGraph job = graph.getJobGraph(functions, new JobID());
         jars.forEach(jar -> job.addJar(new Path("file://" + jar)));
         return job;

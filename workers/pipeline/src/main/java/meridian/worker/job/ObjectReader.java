@@ -20,6 +20,7 @@ import java.util.zip.ZipException;
 import meridian.base.Bytes;
 import meridian.pipeline.Format;
 import meridian.worker.common.PipelineException;
+import meridian.worker.storage.Storage;
 import org.apache.flink.connector.file.sink.compactor.RecordWiseFileCompactor;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
@@ -42,7 +43,7 @@ final class ObjectReader {
     private ObjectReader(RecordParser parser, Path object) {
         this.parser = parser;
         this.object = object;
-        this.origin = StringData.fromString(object.toString());
+        this.origin = StringData.fromString(Storage.url(object));
     }
 
     /** Flink's reader of rows, with a narrower exception. */
@@ -61,7 +62,7 @@ final class ObjectReader {
             try {
                 return next.read();
             } catch (IOException | RuntimeException e) {
-                throw new PipelineException("Failed to read " + object, e);
+                throw new PipelineException("Failed to read " + Storage.url(object), e);
             }
         }
 
@@ -95,7 +96,7 @@ final class ObjectReader {
         } catch (ZipException e) {
             return reader.skip("the object was skipped: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
-            throw new PipelineException("Failed to read " + object, e);
+            throw new PipelineException("Failed to read " + Storage.url(object), e);
         }
     }
 

@@ -7,7 +7,8 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import meridian.worker.common.Folders;
+import meridian.worker.storage.Folders;
+import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.file.sink.compactor.RecordWiseFileCompactor;
@@ -24,13 +25,14 @@ import org.apache.flink.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /** Reads each object of a folder once, in the order of their names. A position is the number of rows read. */
-record ObjectSource(RecordWiseFileCompactor.Reader.Factory<RowData> readers, TypeInformation<RowData> type)
+record ObjectSource(
+        Storage storage, RecordWiseFileCompactor.Reader.Factory<RowData> readers, TypeInformation<RowData> type)
         implements BulkFormat<RowData, FileSourceSplit> {
     private static final int BATCH_ROWS = 64;
 
     /** @param every how often to look for new objects; empty to end after the existing ones */
-    FileSource<RowData> of(String folder, Optional<Duration> every) {
-        FileSource.FileSourceBuilder<RowData> builder = FileSource.forBulkFileFormat(this, new Path(folder))
+    FileSource<RowData> of(Path folder, Optional<Duration> every) {
+        FileSource.FileSourceBuilder<RowData> builder = FileSource.forBulkFileFormat(this, folder)
                 .setFileEnumerator(() -> (folders, _) -> Folders.dataObjects(folders[0]).stream()
                         .map(ObjectSource::split)
                         .toList())

@@ -159,13 +159,22 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
     }
 
     private RowData rejected(RowData row, String rule, String reason) {
-        byte[] record = row.getBinary(columns.length + RecordParser.RECORD);
+        return deadLetter(
+                part,
+                rule,
+                reason,
+                row.getString(columns.length + RecordParser.ORIGIN) + "@"
+                        + row.getLong(columns.length + RecordParser.OFFSET),
+                row.getBinary(columns.length + RecordParser.RECORD));
+    }
+
+    /** Returns a row for {@link #REJECTS}. */
+    static RowData deadLetter(String part, String rule, String reason, String origin, byte[] record) {
         return GenericRowData.of(Stream.of(
                         part,
                         rule,
                         reason,
-                        row.getString(columns.length + RecordParser.ORIGIN) + "@"
-                                + row.getLong(columns.length + RecordParser.OFFSET),
+                        origin,
                         new String(record, 0, Math.min(record.length, RECORD_BYTES_MAX), StandardCharsets.UTF_8))
                 .map(StringData::fromString)
                 .toArray());

@@ -5,6 +5,7 @@ import java.io.Serializable;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
@@ -61,16 +62,19 @@ final class RecordParser implements Serializable {
     private long acceptedUntil;
 
     RecordParser(Source source, List<Column> columns) {
+        this(columns, source.unique().map(Source.Unique::key).orElse(source.key()), source.time());
+    }
+
+    RecordParser(List<Column> columns, List<String> keyColumns, Optional<Source.Time> eventTime) {
         this.columns = columns.toArray(Column[]::new);
         columns.forEach(column -> indexes.put(column.name(), indexes.size()));
         this.names = columns.stream()
                 .map(column -> new SerializedString(column.name()))
                 .toArray(SerializedString[]::new);
-        this.key = source.unique().map(Source.Unique::key).orElse(source.key()).stream()
-                .mapToInt(source::indexOf)
-                .toArray();
-        this.time = source.time().map(each -> source.indexOf(each.column())).orElse(-1);
-        this.aheadMillis = source.time().map(each -> each.ahead().toMillis()).orElse(0L);
+        List<String> all = columns.stream().map(Column::name).toList();
+        this.key = keyColumns.stream().mapToInt(all::indexOf).toArray();
+        this.time = eventTime.map(each -> all.indexOf(each.column())).orElse(-1);
+        this.aheadMillis = eventTime.map(each -> each.ahead().toMillis()).orElse(0L);
     }
 
     RowType columnType() {

@@ -16,8 +16,9 @@ import meridian.pipeline.Progress;
 import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WriteStamp;
-import meridian.worker.common.Folders;
 import meridian.worker.common.KafkaClients;
+import meridian.worker.storage.Folders;
+import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.serialization.SerializationSchema;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.file.sink.FileSink;
@@ -67,7 +68,8 @@ public final class Sinks {
 
     DataStreamSink<?> write(String name, Sink sink, DataStream<RowData> input, RowType type) {
         String part = Progress.sink(name);
-        DataStream<RowData> rows = JobBuilder.chained(input, input.filter(new CountingFilter.All(part)))
+        DataStream<RowData> rows = JobBuilder.chained(
+                        input, input.filter(new CountingFilter.All(part, Progress.RECORDS)))
                 .uid(part);
         // Compaction reads pending files with the current columns.
         String id = job.stateId(
@@ -84,7 +86,11 @@ public final class Sinks {
                                         type,
                                         Optional.of(new Rows.Json(type, sink.key())));
                             case Output.Files files ->
-                                files(name, sink, new Path(files.location().toString()), type);
+                                files(
+                                        name,
+                                        sink,
+                                        Storage.path(attempt, files.location().toString()),
+                                        type);
                         });
         return written.name(part).uid(sinkId(id)).setParallelism(rows.getParallelism());
     }
@@ -99,12 +105,11 @@ public final class Sinks {
         return attempt.writer().equals(attempt.pipelineId()) ? id : id + " " + attempt.writer();
     }
 
-    void writeRejects(String source, DataStream<RowData> rows) {
-        String part = Progress.source(source);
+    void writeRejects(String part, Optional<String> topic, DataStream<RowData> rows) {
         stamped(part, rows)
                 .sinkTo(topic(
                         part,
-                        pipeline.source(source).rejects().orElse(names.rejects()),
+                        topic.orElse(names.rejects()),
                         ((InternalTypeInfo<RowData>) rows.getType()).toRowType(),
                         Optional.empty()))
                 .name("rejects")
@@ -159,9 +164,10 @@ public final class Sinks {
         }
     }
 
-    /** Files are closed at each checkpoint: Flink's S3 file system loses the end of a file that stays open. */
+    /** Files are closed at each checkpoint, since an upload cannot be resumed. */
     private FileSink<RowData> files(String name, Sink sink, Path folder, RowType type) {
-        Partitions partitions = new Partitions(sink.partitionBy(), new Rows.Json(type, sink.partitionBy()));
+        Partitions partitions =
+                new Partitions(job.storage, sink.partitionBy(), new Rows.Json(type, sink.partitionBy()));
         String prefix = filePrefix(pipeline, name);
         String suffix = "." + sink.fileFormat().name().toLowerCase(Locale.ROOT);
         OutputFileConfig naming =
@@ -208,16 +214,18 @@ public final class Sinks {
     }
 
     /** Deletes the files that a sink has written before this time, and no others. */
-    public static void expire(Pipeline pipeline, String sink, long beforeMillis) throws IOException {
+    public static void expire(WorkerApi.Attempt attempt, Pipeline pipeline, String sink, long beforeMillis)
+            throws IOException {
         Pattern own = Pattern.compile("(compacted-)?" + Pattern.quote(filePrefix(pipeline, sink)) + "-.*");
         Folders.delete(
-                new Path(pipeline.sink(sink).output().describe()),
+                Storage.path(attempt, pipeline.sink(sink).output().describe()),
                 object -> object.getModificationTime() < beforeMillis
                         && own.matcher(object.getPath().getName()).matches());
     }
 
     /** Folders in Hive's style. */
-    private record Partitions(List<String> columns, Rows.Json json) implements BucketAssigner<RowData, String> {
+    private record Partitions(Storage storage, List<String> columns, Rows.Json json)
+            implements BucketAssigner<RowData, String> {
         private static final int VALUE_LENGTH_MAX = 64;
         private static final Pattern UNSAFE = Pattern.compile("[^\\p{L}\\p{N}.-]");
 

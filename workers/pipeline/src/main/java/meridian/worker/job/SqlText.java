@@ -6,10 +6,17 @@ import static org.apache.flink.sql.parser.impl.FlinkSqlParserImplConstants.UNICO
 
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Progress;
 import meridian.worker.common.PipelineException;
 import org.apache.calcite.sql.parser.SqlAbstractParserImpl;
 import org.apache.flink.sql.parser.impl.FlinkSqlParserImpl;
@@ -39,7 +46,30 @@ final class SqlText {
         }
     }
 
-    static SqlText query(String sql) {
+    /** Checks all SQL of a file, and returns the tables from which each step selects. */
+    static Map<String, List<String>> check(PipelineFile file) {
+        FileErrors errors = new FileErrors(file);
+        Pipeline pipeline = file.pipeline();
+        BiConsumer<String, Map<String, String>> types = (part, columns) ->
+                columns.forEach((name, type) -> errors.at(part + ".columns." + name, () -> expression(type)));
+        pipeline.sources().forEach((name, source) -> {
+            types.accept(Progress.source(name), source.columns());
+            source.require().forEach(sql -> errors.at(Progress.source(name) + ".require", () -> requirement(sql)));
+        });
+        pipeline.lookups().forEach((name, lookup) -> types.accept(Progress.lookup(name), lookup.columns()));
+        pipeline.sinks()
+                .forEach((name, sink) -> sink.where()
+                        .ifPresent(sql -> errors.at(Progress.sink(name) + ".where", () -> expression(sql))));
+        Map<String, List<String>> inputs = new HashMap<>();
+        Stream.concat(pipeline.sources().keySet().stream(), pipeline.lookups().keySet().stream())
+                .forEach(name -> inputs.put(name, List.of()));
+        pipeline.steps()
+                .forEach((name, sql) -> inputs.put(
+                        name, errors.at("steps." + name, () -> query(sql)).inputs(inputs.keySet())));
+        return inputs;
+    }
+
+    private static SqlText query(String sql) {
         SqlText text = new SqlText(sql);
         if (text.words.isEmpty() || !text.words.getFirst().matches("(?i)SELECT|WITH|VALUES|TABLE|\\(")) {
             throw new PipelineException("A step must be one query, beginning with SELECT or WITH");
@@ -48,7 +78,7 @@ final class SqlText {
     }
 
     /** A condition or a type. */
-    static String expression(String sql) {
+    private static String expression(String sql) {
         if (new SqlText(sql).words.stream().anyMatch(word -> word.matches("(?i)SELECT|OVER"))) {
             throw new PipelineException("A condition cannot contain a query or a window; use a step");
         }
@@ -56,7 +86,7 @@ final class SqlText {
     }
 
     /** A failed cast would stop the pipeline at that record, with an error that quotes the value before it is masked. */
-    static String requirement(String sql) {
+    private static String requirement(String sql) {
         if (new SqlText(sql).words.stream().anyMatch("CAST"::equalsIgnoreCase)) {
             throw new PipelineException("Use TRY_CAST instead of CAST, so that an invalid value is rejected");
         }
@@ -84,7 +114,7 @@ final class SqlText {
     }
 
     /** Those of these tables that it selects from. */
-    List<String> inputs(Set<String> tables) {
+    private List<String> inputs(Set<String> tables) {
         Set<String> inputs = new LinkedHashSet<>();
         String clause = "";
         for (int i = 1; i < words.size(); i++) {

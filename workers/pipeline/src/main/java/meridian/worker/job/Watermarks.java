@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
 import meridian.base.Clock;
 import meridian.base.Machine;
 import meridian.pipeline.Source;
-import meridian.worker.common.Horizon;
+import meridian.worker.storage.Horizon;
+import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.eventtime.Watermark;
 import org.apache.flink.api.common.eventtime.WatermarkGenerator;
 import org.apache.flink.api.common.eventtime.WatermarkOutput;
@@ -58,8 +59,8 @@ final class Watermarks implements WatermarkGenerator<RowData> {
      * @param own the object with the horizon of this source
      * @param related the objects of the unbounded sources that share a step with it, including its own
      */
-    static WatermarkStrategy<RowData> of(Source.Time time, String own, Set<String> related) {
-        HorizonReader reader = new HorizonReader(own, related);
+    static WatermarkStrategy<RowData> of(Storage storage, Source.Time time, String own, Set<String> related) {
+        HorizonReader reader = new HorizonReader(storage, own, related);
         return _ -> new Watermarks(time, Machine.clock(), () -> reader.get(own).unixMillis(), reader::related);
     }
 
@@ -102,13 +103,15 @@ final class Watermarks implements WatermarkGenerator<RowData> {
     private static final class HorizonReader implements Serializable {
         private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+        final Storage storage;
         private final String own;
         private final Set<String> related;
         private final Map<String, Horizon> horizons = new ConcurrentHashMap<>();
         private transient @Nullable CompletableFuture<?> reading;
         private long requestedNanos;
 
-        HorizonReader(String own, Set<String> related) {
+        HorizonReader(Storage storage, String own, Set<String> related) {
+            this.storage = storage;
             this.own = own;
             this.related = related;
         }

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import meridian.pipeline.WorkerApi;
 import meridian.server.PatchedLibrary;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobStatus;
@@ -66,7 +67,7 @@ public final class EmbeddedFlink extends MiniCluster {
             "blob.offload.minsize",
             Integer.toString(Integer.MAX_VALUE),
             "taskmanager.memory.managed.size",
-            "256 mb",
+            WorkerApi.managedBytes(Runtime.getRuntime().maxMemory()) + " b",
             "taskmanager.network.sort-shuffle.min-buffers",
             "64",
             "classloader.resolve-order",

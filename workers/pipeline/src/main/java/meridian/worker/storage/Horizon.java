@@ -1,4 +1,4 @@
-package meridian.worker.common;
+package meridian.worker.storage;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -12,13 +12,13 @@ import org.apache.flink.core.fs.Path;
  * The time up to which the job can rely on a source. For each partition one of two things is known: the job has read all records from before
  * that time, or it has read a record so recently that the partition is not idle until then.
  *
- * <p>The worker writes it to an object, where the job can read it also from an external cluster.
+ * <p>It is written to an object, where all tasks of the job can read it.
  */
 public record Horizon(long unixMillis, int partitions) {
     public static final Horizon UNKNOWN = new Horizon(0, Integer.MAX_VALUE);
 
     public static String object(WorkerApi.Attempt attempt, String source) {
-        return attempt.folder() + "/" + attempt.number() + "/horizon/" + source;
+        return Storage.ofAttempt(attempt) + "/horizon/" + source;
     }
 
     public void write(String object) throws IOException {

@@ -1,4 +1,4 @@
-package meridian.worker.common;
+package meridian.worker.storage;
 
 import java.io.IOException;
 import java.util.ArrayList;
