@@ -176,10 +176,12 @@ final class LocalTopics implements Topics, AutoCloseable {
     @Override
     public Map<Integer, Range> ranges(String topic, long sinceMillis) {
         List<TopicPartition> partitions = partitions(topic);
+        // The ends are read first, so that the search for the timestamp covers all messages before them.
+        Map<TopicPartition, Long> ends = offsets(partitions, OffsetSpec.latest());
         Map<TopicPartition, Long> starts =
                 offsets(partitions, sinceMillis > 0 ? OffsetSpec.forTimestamp(sinceMillis) : OffsetSpec.earliest());
         Map<Integer, Range> ranges = new HashMap<>();
-        offsets(partitions, OffsetSpec.latest()).forEach((partition, end) -> {
+        ends.forEach((partition, end) -> {
             long start = starts.getOrDefault(partition, end);
             ranges.put(partition.partition(), new Range(start < 0 ? end : Math.min(start, end), end));
         });
