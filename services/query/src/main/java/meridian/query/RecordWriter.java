@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.analysis.QueryWorkerApi;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
@@ -36,11 +37,29 @@ record RecordWriter(Disk.Appender out, Runnable check) {
     /** Each takes half a second. */
     private static final int EMPTY_READS_MAX = 60;
 
-    void writeMessages(Topics topics, String topic, long sinceMillis) {
-        Map<Integer, Topics.Range> remaining = new HashMap<>(topics.ranges(topic, sinceMillis));
-        // Some older messages too, so that a quiet topic keeps its columns.
-        remaining.replaceAll(
-                (_, range) -> new Topics.Range(Math.clamp(range.end() - MESSAGES_MIN, 0, range.start()), range.end()));
+    /** Also writes the last messages of each partition, so that an empty range has the topic's columns. */
+    void writeMessages(Topics topics, String topic, QueryWorkerApi.Export export) {
+        Map<Integer, Topics.Range> earlier = new HashMap<>();
+        Map<Integer, Topics.Range> last = new HashMap<>();
+        topics.ranges(topic, export.sinceMillis()).forEach((partition, range) -> {
+            long tail = Math.max(0, range.end() - MESSAGES_MIN);
+            long start = Math.max(range.start(), export.offsets().min());
+            long end = Math.min(range.end() - 1, export.offsets().max()) + 1;
+            if (start < end && export.partitions().contains(partition)) {
+                if (end < tail) {
+                    earlier.put(partition, new Topics.Range(start, end));
+                } else {
+                    tail = Math.min(start, tail);
+                }
+            }
+            last.put(partition, new Topics.Range(tail, range.end()));
+        });
+        writeRanges(topics, topic, earlier);
+        writeRanges(topics, topic, last);
+    }
+
+    private void writeRanges(Topics topics, String topic, Map<Integer, Topics.Range> ranges) {
+        Map<Integer, Topics.Range> remaining = ranges;
         for (int empty = 0; !remaining.isEmpty(); ) {
             Topics.Page page = topics.read(new Topics.Read(topic, remaining, "", MESSAGE_BYTES_MAX));
             write(page.messages().stream().map(RecordWriter::message));

@@ -267,13 +267,17 @@ final class SourceAccess implements AutoCloseable {
                 if (!sources.topics().list().containsKey(url.root())) {
                     throw missing(reference, "topic \"" + url.root() + "\"");
                 }
-                records.writeMessages(sources.topics(), url.root(), export.sinceMillis());
+                records.writeMessages(sources.topics(), url.root(), export);
             } else {
                 require(reference, Permission.below(Spaces.kindOf(url.root()), Action.READ, Bytes.utf8(url.path())));
                 Store store = sources.spaces()
                         .find(url.root())
                         .orElseThrow(() -> missing(reference, "space \"" + url.root() + "\""));
-                records.writeKeys(store.as(caller(reference)), KeyRange.prefix(Bytes.utf8(url.path())));
+                // The worker can only narrow the range that was authorized.
+                KeyRange range = KeyRange.prefix(Bytes.utf8(url.path())).intersect(export.keys());
+                if (!range.isEmpty()) {
+                    records.writeKeys(store.as(caller(reference)), range);
+                }
             }
         }
         return file.toString();

@@ -2,6 +2,7 @@ package meridian.analysis;
 
 import java.util.List;
 import java.util.Map;
+import meridian.base.KeyRange;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Source;
 import meridian.server.PipeRpc.Method;
@@ -47,7 +48,21 @@ public final class QueryWorkerApi {
     /** @param via the views through which the query reaches it, outermost first */
     public record Reference(List<String> via, String name) {}
 
-    public record Export(Reference source, long sinceMillis) {}
+    /** The part of a source that a query needs. The node may return more of the source. */
+    public record Export(Reference source, long sinceMillis, Bounds partitions, Bounds offsets, KeyRange keys) {
+        public static Export all(Reference source) {
+            return new Export(source, 0, Bounds.ALL, Bounds.ALL, KeyRange.ALL);
+        }
+    }
+
+    /** Both bounds are inclusive. */
+    public record Bounds(long min, long max) {
+        public static final Bounds ALL = new Bounds(0, Long.MAX_VALUE);
+
+        public boolean contains(long value) {
+            return min <= value && value <= max;
+        }
+    }
 
     /**
      * @param isolated whether its reader may see less than its sources have

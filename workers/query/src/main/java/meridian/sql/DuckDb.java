@@ -32,6 +32,7 @@ public final class DuckDb implements AutoCloseable {
 
     private final Connection connection;
     private volatile @Nullable DuckDBPreparedStatement running;
+    private boolean timeFixed;
 
     public interface Reader<T> {
         T read(ResultSet rows) throws SQLException;
@@ -119,6 +120,21 @@ public final class DuckDb implements AutoCloseable {
                                 memoryBytes,
                                 literal(scratch.resolve("spill")),
                                 list(List.of(scratch + "/", links + "/"))));
+    }
+
+    /** Gives all later statements the same current time, so that a filter and its query agree on it. */
+    void fixCurrentTime() {
+        if (!timeFixed) {
+            timeFixed = true;
+            execute("""
+                CREATE MACRO now() AS %s::TIMESTAMPTZ;
+                CREATE MACRO get_current_timestamp() AS now();
+                CREATE MACRO transaction_timestamp() AS now();
+                CREATE MACRO current_localtimestamp() AS now()::TIMESTAMP;
+                CREATE MACRO today() AS now()::DATE;
+                CREATE MACRO "current_date"() AS today();
+                CREATE MACRO ago(i) AS now() - i::INTERVAL""".formatted(literal(texts("SELECT now()::VARCHAR").getFirst())));
+        }
     }
 
     public void execute(String sql) {

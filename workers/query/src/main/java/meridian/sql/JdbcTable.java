@@ -4,13 +4,16 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +25,7 @@ import meridian.server.Json;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Copies a table of a database into a file. No text of the user but the table's name reaches the database. */
+/** Copies a table of a database into a file. No text of the user but the table's name becomes SQL. */
 final class JdbcTable {
     private static final int FETCH_ROWS = 2000;
     private static final int DECIMAL_DIGITS_MAX = 38;
@@ -30,19 +33,36 @@ final class JdbcTable {
             "SELECT table_schema AS table_schema, table_name AS table_name FROM information_schema.tables"
                     + " WHERE table_schema NOT IN ('information_schema', 'pg_catalog', 'performance_schema', 'mysql', 'sys') ORDER BY 1, 2";
 
+    /** @param type is DuckDB's, while {@code sourceType} is that of the database */
+    record Column(String name, String type, String sourceType) {}
+
     private JdbcTable() {}
 
     /** @param url {@code jdbc://CONNECTION/TABLE}; without a table, the list of tables */
-    static String of(Connection connection, String url, Path file) {
+    static String of(Connection connection, String url, Path file, DuckDb duckDb, Filter filter) {
         String table = url.replaceFirst("jdbc://[^/]*/?", "");
         try (Database database = Database.open(connection)) {
             database.jdbc().setAutoCommit(false);
             database.jdbc().setReadOnly(true);
             try (Statement statement = database.jdbc().createStatement()) {
                 statement.setFetchSize(FETCH_ROWS);
-                return copy(
-                        statement.executeQuery(table.isEmpty() ? TABLES : "SELECT * FROM " + database.table(table)),
-                        file);
+                if (table.isEmpty() || !connection.isPostgres()) {
+                    ResultSet rows =
+                            statement.executeQuery(table.isEmpty() ? TABLES : "SELECT * FROM " + database.table(table));
+                    return copy(rows, columns(rows), file);
+                }
+                // The transaction keeps its lock on the table, so the columns cannot change afterwards.
+                List<Column> columns =
+                        columns(statement.executeQuery("SELECT * FROM " + database.table(table) + " LIMIT 0"));
+                boolean unicode = database.execute("SHOW server_encoding").contains("UTF8");
+                PostgresSelect select = PostgresSelect.of(duckDb, filter, database.table(table), columns, unicode);
+                try (PreparedStatement prepared = database.jdbc().prepareStatement(select.sql())) {
+                    prepared.setFetchSize(FETCH_ROWS);
+                    for (int i = 0; i < select.parameters().size(); i++) {
+                        prepared.setObject(i + 1, select.parameters().get(i), Types.OTHER);
+                    }
+                    return copy(prepared.executeQuery(), columns, file);
+                }
             } catch (SQLException e) {
                 if (!Set.of("42P01", "42S02").contains(String.valueOf(e.getSQLState()))) {
                     throw e;
@@ -58,17 +78,27 @@ final class JdbcTable {
         }
     }
 
-    private static String copy(ResultSet rows, Path file) throws SQLException, IOException {
-        Map<String, String> columns = new LinkedHashMap<>();
-        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
-            columns.put(rows.getMetaData().getColumnLabel(i), typeOf(rows.getMetaData(), i));
+    private static List<Column> columns(ResultSet rows) throws SQLException {
+        ResultSetMetaData all = rows.getMetaData();
+        List<Column> columns = new ArrayList<>();
+        for (int i = 1; i <= all.getColumnCount(); i++) {
+            columns.add(new Column(all.getColumnLabel(i), typeOf(all, i), all.getColumnTypeName(i)));
         }
+        return columns;
+    }
+
+    private static String copy(ResultSet rows, List<Column> described, Path file) throws SQLException, IOException {
+        Map<String, String> columns = new LinkedHashMap<>();
+        described.forEach(column -> columns.put(column.name(), column.type()));
         try (JsonGenerator out = Json.MAPPER.createGenerator(Files.newOutputStream(file))) {
             while (rows.next()) {
                 out.writeStartObject();
                 int index = 0;
                 for (var column : columns.entrySet()) {
-                    out.writeStringField(column.getKey(), text(rows, ++index, column.getValue()));
+                    String text = text(rows, ++index, column.getValue());
+                    if (text != null) {
+                        out.writeStringField(column.getKey(), text);
+                    }
                 }
                 out.writeEndObject();
                 out.writeRaw('\n');
@@ -90,9 +120,14 @@ final class JdbcTable {
                     case "BLOB" -> HexFormat.of().withPrefix("\\x").formatHex(row.getBytes(column));
                     case "BOOLEAN" -> Boolean.toString(row.getBoolean(column));
                     // MySQL's zero date.
-                    case "DATE", "TIMESTAMP" -> text.startsWith("0000") ? null : text;
+                    case "DATE", "TIMESTAMP", "TIMESTAMPTZ" -> text.startsWith("0000") ? null : withEra(text);
                     default -> text;
                 };
+    }
+
+    /** DuckDB would take PostgreSQL's suffix for a time zone, and ignore it. */
+    private static String withEra(String time) {
+        return time.endsWith(" BC") ? time.replaceFirst("(\\S+)(.*) BC", "$1 (BC)$2") : time;
     }
 
     private static String typeOf(ResultSetMetaData columns, int column) throws SQLException {

@@ -34,6 +34,9 @@ final class Session implements AutoCloseable {
     /** DuckDB's names ignore case. */
     private final Map<String, UserQuery.TableUse> defined = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
+    /** These topics and spaces were copied in part, so they may lack columns. */
+    private final Map<String, Reference> partial = new TreeMap<>();
+
     private final ModelFunctions models;
 
     Session(TaskContext context, DuckDb database) {
@@ -71,7 +74,7 @@ final class Session implements AutoCloseable {
                     model.at(),
                     () -> models.define(
                             model, Path.of(context.call(QueryWorkerApi.MODEL, new Reference(via, model.name()))))));
-            return work.apply("query("
+            String result = "query("
                     + DuckDb.literal(query.withFileArguments(argument -> {
                         String macro = context.newName() + "()";
                         at(
@@ -80,9 +83,21 @@ final class Session implements AutoCloseable {
                                         + new ObjectTable(this, new Reference(via, UserQuery.text(argument))).files()));
                         return macro;
                     }))
-                    + ")");
+                    + ")";
+            if (!partial.isEmpty() && !binds(result)) {
+                List.copyOf(partial.values()).forEach(source -> load(source, Filter.NONE));
+            }
+            return work.apply(result);
         } catch (SqlError e) {
             throw e.in(sql);
+        }
+    }
+
+    private boolean binds(String table) {
+        try {
+            return !database.columns(table).isEmpty();
+        } catch (SqlError e) {
+            return !String.valueOf(e.getMessage()).startsWith("Binder");
         }
     }
 
@@ -96,48 +111,67 @@ final class Session implements AutoCloseable {
 
     private void define(UserQuery.TableUse use, List<String> via) {
         String name = use.name();
-        String scheme = name.substring(0, Math.max(0, name.indexOf("://")));
         UserQuery.TableUse earlier = defined.get(name);
         if (earlier != null && !earlier.name().equals(name)) {
             throw new Refusal("A query cannot use sources whose names differ only in case.");
         }
-        if (earlier != null
-                && (earlier.filter().conditions().isEmpty()
-                        || !(scheme.matches("s3|topic")
-                                || TelemetryTable.queriedAs(name).isPresent()))) {
+        if (earlier != null && earlier.filter().equals(Filter.NONE)) {
             return;
         }
-        // A second use may need the rows that the first has skipped.
-        Filter filter = earlier == null ? use.filter() : Filter.NONE;
+        // A second use may need what the first has skipped. Nothing of a reader's query is applied within a view.
+        boolean filtered = earlier == null
+                && (name.contains("://") || TelemetryTable.queriedAs(name).isPresent());
+        Filter filter = filtered ? use.filter() : Filter.NONE;
         Reference source = new Reference(via, name);
+        if (earlier == null || !name.matches("(topic|keys)://.*") || partial.containsKey(name)) {
+            load(source, filter);
+        }
+        if (filter.isShadowed(database, DuckDb.identifier(name))) {
+            load(source, Filter.NONE);
+        }
+        defined.put(name, new UserQuery.TableUse(name, use.at(), filter));
+    }
+
+    private void load(Reference source, Filter filter) {
+        String name = source.name();
+        String scheme = name.substring(0, Math.max(0, name.indexOf("://")));
+        Exports exports = new Exports(database, source, filter);
         String table =
                 switch (scheme) {
                     case "s3" -> new ObjectTable(this, source).table(filter);
-                    case "topic" ->
-                        RecordTable.of(
-                                this,
-                                new QueryWorkerApi.Export(source, filter.lowerBound(database, "_timestamp")),
-                                RecordTable.MESSAGE);
-                    case "keys" -> RecordTable.of(this, new QueryWorkerApi.Export(source, 0), RecordTable.KEY);
-                    case "jdbc" -> JdbcTable.of(context.call(QueryWorkerApi.CONNECTION, source), name, newFile());
+                    case "topic" -> records(exports.messages(), RecordTable.MESSAGE);
+                    case "keys" -> records(exports.keys(), RecordTable.KEY);
+                    case "jdbc" ->
+                        JdbcTable.of(
+                                context.call(QueryWorkerApi.CONNECTION, source), name, newFile(), database, filter);
                     case "model" -> parquet(context.call(QueryWorkerApi.FETCH, source), name);
                     case "" ->
                         TelemetryTable.queriedAs(name)
-                                .map(each -> telemetry(each, source, filter))
+                                .map(each -> telemetry(each, exports.telemetry()))
                                 .orElseGet(() -> view(source));
                     default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
                 };
         database.execute("CREATE OR REPLACE VIEW " + DuckDb.identifier(name) + " AS FROM " + table);
-        defined.put(name, new UserQuery.TableUse(name, use.at(), filter));
     }
 
-    private String telemetry(TelemetryTable table, Reference source, Filter filter) {
-        String[] files = context.call(
-                QueryWorkerApi.TELEMETRY, new QueryWorkerApi.Export(source, filter.lowerBound(database, "timestamp")));
+    private String records(QueryWorkerApi.Export export, List<String> metadata) {
+        Reference source = export.source();
+        if (export.equals(QueryWorkerApi.Export.all(source))) {
+            partial.remove(source.name());
+        } else {
+            partial.put(source.name(), source);
+        }
+        return RecordTable.of(this, export, metadata);
+    }
+
+    private String telemetry(TelemetryTable table, QueryWorkerApi.Export export) {
+        String[] files = context.call(QueryWorkerApi.TELEMETRY, export);
         return Schema.forUsers(
                 database,
                 table,
-                Stream.of(files).map(file -> link(file, "data", source.name())).toList());
+                Stream.of(files)
+                        .map(file -> link(file, "data", export.source().name()))
+                        .toList());
     }
 
     private String view(Reference reference) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -55,6 +57,8 @@ final class UserQuery {
     /** The first arguments of {@link #READERS}. */
     final List<JsonNode> fileArguments = new ArrayList<>();
 
+    private final IdentityHashMap<JsonNode, Filter> filters = new IdentityHashMap<>();
+
     record TableUse(String name, JsonNode at, Filter filter) {}
 
     record ModelUse(String name, JsonNode at, int values) {}
@@ -71,7 +75,11 @@ final class UserQuery {
             throw new SqlError(
                     "Only one SELECT, DESCRIBE or SUMMARIZE statement is allowed; a PIVOT needs its IN list.", -1);
         }
-        visit(parsed.path("statements").path(0).path("node"), parsed, Set.of());
+        visit(parsed.path("statements").path(0).path("node"), Set.of());
+        // All uses of a source share one copy.
+        List<String> names = tables.stream().map(TableUse::name).toList();
+        tables.replaceAll(use ->
+                Collections.frequency(names, use.name()) == 1 ? use : new TableUse(use.name(), use.at(), Filter.NONE));
     }
 
     static JsonNode parse(DuckDb database, String sql) {
@@ -87,29 +95,28 @@ final class UserQuery {
     }
 
     /** @param outer the names of the visible common table expressions */
-    private void visit(JsonNode node, JsonNode parent, Set<String> outer) {
+    private void visit(JsonNode node, Set<String> outer) {
         Set<String> visible = outer;
         for (JsonNode cte : node.path("cte_map").path("map")) {
-            visit(cte.path("value"), cte, visible);
+            visit(cte.path("value"), visible);
             visible = with(visible, cte.path("key"));
         }
         if (node.has("class")) {
             checkExpression(node);
         } else if (node.path("type").isTextual()) {
-            checkNode(node, parent, visible);
+            checkNode(node, visible);
         }
         for (var field : node.properties()) {
             if (!field.getKey().equals("cte_map")) {
                 visit(
                         field.getValue(),
-                        node,
                         node.has("cte_name") && field.getKey().equals("right")
                                 ? with(visible, node.path("cte_name"))
                                 : visible);
             }
         }
         for (int i = 0; node.isArray() && i < node.size(); i++) {
-            visit(node.path(i), node, visible);
+            visit(node.path(i), visible);
         }
     }
 
@@ -123,12 +130,14 @@ final class UserQuery {
         return more;
     }
 
-    private void checkNode(JsonNode node, JsonNode parent, Set<String> ctes) {
+    private void checkNode(JsonNode node, Set<String> ctes) {
         String type = node.path("type").asText();
         if (!NODE_TYPES.contains(type)) {
             throw new SqlError(type.replace("_QUERY_NODE", "") + " is not allowed in a query.", node);
         } else if (type.equals("SHOW_REF") && !node.path("query").isObject()) {
             throw new SqlError("SHOW is not allowed; `meridian query sources` lists the sources.", node);
+        } else if (type.equals("SELECT_NODE")) {
+            Filter.find(node, filters::put);
         } else if (type.equals("TABLE_FUNCTION")) {
             checkTableFunction(node);
         } else if (type.equals("BASE_TABLE")) {
@@ -141,7 +150,9 @@ final class UserQuery {
             if (!ctes.contains(lowerCase(path.path(0)))) {
                 String name = path.path(0).asText();
                 tables.add(new TableUse(
-                        name.contains("://") ? name : lowerCase(path.path(0)), node, Filter.of(parent, node)));
+                        name.contains("://") ? name : lowerCase(path.path(0)),
+                        node,
+                        filters.getOrDefault(node, Filter.NONE)));
             }
         }
     }

@@ -2,16 +2,21 @@ package meridian.sql;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import meridian.analysis.ModelCard;
 import meridian.analysis.QueryWorkerApi;
@@ -28,7 +33,10 @@ final class FakeNode implements AutoCloseable {
     final Map<String, QueryWorkerApi.ViewText> views = new ConcurrentHashMap<>();
     final Set<String> fetched = ConcurrentHashMap.newKeySet();
     final Path folder;
-    volatile long sinceMillis;
+    final List<QueryWorkerApi.Export> exports = new CopyOnWriteArrayList<>();
+
+    /** If set, an export has only the requested records. */
+    volatile boolean narrows;
 
     private final Map<String, Path> files = new ConcurrentHashMap<>();
     private final Pipe requests = Pipe.open();
@@ -49,11 +57,31 @@ final class FakeNode implements AutoCloseable {
         worker.handle(QueryWorkerApi.FETCH, this::fetch);
         worker.handle(QueryWorkerApi.MODEL, this::fetch);
         worker.handle(QueryWorkerApi.EXPORT, export -> {
-            sinceMillis = export.sinceMillis();
-            return fetch(export.source());
+            exports.add(export);
+            return narrows ? narrow(export) : fetch(export.source());
         });
         Thread.startVirtualThread(() -> other.serve(Channels.newInputStream(requests.source())));
         Thread.startVirtualThread(() -> worker.serve(Channels.newInputStream(responses.source())));
+    }
+
+    private String narrow(QueryWorkerApi.Export export) {
+        try {
+            List<String> lines = new ArrayList<>();
+            for (String line : Files.readAllLines(Path.of(fetch(export.source())))) {
+                JsonNode record = Json.read(line);
+                if (Instant.parse(record.path("_timestamp").asText()).toEpochMilli() >= export.sinceMillis()
+                        && export.partitions()
+                                .contains(record.path("_partition").asLong())
+                        && export.offsets().contains(record.path("_offset").asLong())
+                        && export.keys().contains(Bytes.utf8(record.path("_key").asText()))) {
+                    lines.add(line);
+                }
+            }
+            return Files.write(Files.createTempFile(folder, "export", ""), lines)
+                    .toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private String fetch(QueryWorkerApi.Reference source) {

@@ -141,11 +141,13 @@ class QueriesTest {
     }
 
     @Test
-    void a_topic_is_read_from_the_lower_bound_of_its_timestamps() throws IOException {
-        node.put("topic://t", "");
-        assertThat(node.rows("from 'topic://t' where _timestamp >= timestamp '1970-01-01' + interval 1 minute"))
-                .isEmpty();
-        assertThat(node.sinceMillis).isEqualTo(60_000);
+    void partitions_are_also_skipped_in_a_join() throws IOException {
+        for (int day = 1; day <= 4; day++) {
+            node.put("s3://lake/day=2026-01-0" + day + "/a.csv", "n\n" + day);
+        }
+        assertThat(node.rows("select n from 's3://lake/' join range(9) on n = range where extract(day from day) = 2"))
+                .containsExactly("2");
+        assertThat(node.fetched).hasSize(3);
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +29,9 @@ import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 import meridian.bench.report.Spread;
 import meridian.bench.report.Table;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -35,11 +39,13 @@ import picocli.CommandLine.Spec;
 /** {@code bench query}. */
 @Command(
         name = "query",
-        description = "Runs queries over ten million rows of Parquet on a node and on plain DuckDB, in turn.")
+        description =
+                "Runs queries over ten million rows of Parquet on a node and on plain DuckDB, in turn, and over the last minute of two topics.")
 public final class QueryCommand implements Callable<Integer> {
     private static final int ROUNDS = 3;
     private static final int REPETITIONS = 10;
     private static final int WARM_UP_REQUESTS = 300;
+    private static final int RECENT_MESSAGES = 1000;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** A worker opens its next instance after a query, which must not slow down the peer. */
@@ -74,7 +80,7 @@ public final class QueryCommand implements Callable<Integer> {
                         .build()) {
             Path folder = Folders.createTemporary(Path.of(System.getProperty("java.io.tmpdir")));
             cleanup.later(() -> Folders.delete(folder));
-            List<Address> ports = FreePorts.findPattern(List.of(0, 1, 2, 3));
+            List<Address> ports = FreePorts.findPattern(List.of(0, 1, 2, 3, 4, 5, 6, 7));
             Path config = Folders.write(folder.resolve("node.yaml"), """
                 node: {id: n1, data: meridian}
                 client: {listen: "%s"}
@@ -83,12 +89,13 @@ public final class QueryCommand implements Callable<Integer> {
                 files: {listen: "%s"}
                 query: {idle-timeout: 5s}
                 flow: {startup: never}
-                kafka: {startup: never}
+                kafka: {listen: "%s", settings: {auto.create.topics.enable: true}}
                 cache: {startup: never}
                 messaging: {startup: never}
                 zookeeper: {startup: never}
                 registry: {startup: never}
-                """.formatted(ports.toArray()));
+                """.formatted(
+                            ports.subList(0, 5).toArray()));
             Node node = new Node(http, folder, ports.get(0), ports.get(2));
             ChildProcess process = node.launch("up", "--foreground", "--config", config.toString());
             cleanup.later(process::close);
@@ -116,6 +123,8 @@ public final class QueryCommand implements Callable<Integer> {
                 node.command("query", QUERIES.getFirst().getValue().formatted(OBJECT), "--endpoints=" + node.client);
                 record("s for `meridian query` after idle", millisSince(start) / 1000);
             }
+            // This comes last, because it starts a broker, which is a child process that does not exit.
+            compareTopics(node, ports.get(4));
         }
         Table table = new Table("", "median (min – max)");
         values.forEach((name, all) -> table.add(name, Spread.format("%.2f", all)));
@@ -172,6 +181,47 @@ public final class QueryCommand implements Callable<Integer> {
             allTheirs += theirs;
         }
         record("all, Meridian / plain", allOurs / allTheirs);
+    }
+
+    private void compareTopics(Node node, Address kafka) throws IOException, InterruptedException {
+        try (KafkaProducer<String, String> producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", kafka.toString()), new StringSerializer(), new StringSerializer())) {
+            fill(producer, "small", 100_000);
+            fill(producer, "large", 10_000_000);
+        }
+        // The first round is a warm-up.
+        for (int round = 0; round <= ROUNDS; round++) {
+            double small = 0;
+            double large = 0;
+            for (int i = 0; i < REPETITIONS; i++) {
+                small += queryLastMinute(node, "small");
+                large += queryLastMinute(node, "large");
+            }
+            if (round > 0) {
+                record("last minute of 100,000 messages, ms", small / REPETITIONS);
+                record("last minute, 10 million / 100,000 messages", large / small);
+            }
+        }
+    }
+
+    /** The last messages have a future timestamp, so that all queries select the same ones. */
+    private static void fill(KafkaProducer<String, String> producer, String topic, int messages) {
+        Instant now = Instant.ofEpochMilli(Machine.clock().unixMillis());
+        for (int n = 0; n < messages; n++) {
+            Instant time = now.plus(Duration.ofMinutes(n < messages - RECENT_MESSAGES ? -30 : 30));
+            producer.send(new ProducerRecord<>(topic, 0, time.toEpochMilli(), "", "{\"n\":" + n + "}"));
+        }
+    }
+
+    private static double queryLastMinute(Node node, String topic) throws IOException, InterruptedException {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        long start = Machine.ticker().nanos();
+        String count =
+                node.query("select count(n) from 'topic://" + topic + "' where _timestamp > now() - interval 1 minute");
+        if (!count.equals("[" + RECENT_MESSAGES + "]")) {
+            throw new BenchFailure("The last minute of topic " + topic + " has " + count + " messages.");
+        }
+        return millisSince(start);
     }
 
     private static double millisSince(long start) {
