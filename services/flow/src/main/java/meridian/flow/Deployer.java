@@ -119,8 +119,7 @@ final class Deployer {
         Map<String, String> models = resources.models(pipeline);
         try (PlannerQueue.Turn turn = joinQueue(owner)) {
             turn.await();
-            Plan plan = workers.call(
-                    PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars, models), _ -> {});
+            Plan plan = check(pipeline, workers.prepare(PLANNER, request.text(), jars, models));
             return nextVersion(
                     state.find(pipeline.name()).map(FlowState.Deployed::version),
                     pipeline,
@@ -130,6 +129,26 @@ final class Deployer {
                     Resources.digests(jars),
                     models);
         }
+    }
+
+    /** The planner gets credentials only if it has schemas to read. */
+    private Plan check(Pipeline pipeline, WorkerApi.Definition definition) throws InterruptedException {
+        ServiceAccount account = plannerAccount();
+        try {
+            WorkerApi.Environment environment = pipeline.schemas().isEmpty()
+                    ? WorkerApi.Environment.NONE
+                    : resources.environment(
+                            pipeline,
+                            account.renew(Permissions.ofServiceAccount(pipeline), 0),
+                            resources.addresses().own());
+            return workers.call(PLANNER, WorkerApi.CHECK, new WorkerApi.CheckRequest(definition, environment), _ -> {});
+        } finally {
+            account.delete();
+        }
+    }
+
+    private ServiceAccount plannerAccount() {
+        return ServiceAccount.of(node, "preview:" + node.links().self());
     }
 
     /** @param kept the plan of the version whose state is continued */
@@ -219,8 +238,7 @@ final class Deployer {
 
     private WorkerApi.Preview runPreview(Pipeline pipeline, FlowApi.Sample request, Map<String, List<String>> samples)
             throws InterruptedException {
-        ServiceAccount account =
-                ServiceAccount.of(node, "preview:" + node.links().self());
+        ServiceAccount account = plannerAccount();
         try {
             ApiToken.Issued login = account.renew(Permissions.ofServiceAccount(pipeline), 0);
             return workers.call(

@@ -15,11 +15,13 @@ import meridian.component.Buckets;
 import meridian.component.api.Denials;
 import meridian.pipeline.Connections;
 import meridian.pipeline.Input;
+import meridian.pipeline.Location;
 import meridian.pipeline.ModelName;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
+import meridian.pipeline.TopicSchema;
 import meridian.spaces.Spaces;
 
 /** The permissions that a pipeline needs. Its owner must have them, and its service account gets them. */
@@ -70,6 +72,14 @@ final class Permissions {
                             case Output.Keys keys -> below(Spaces.kindOf(keys.space()), Action.WRITE, keys.prefix());
                             case Output.Cache cache -> below("cache", Action.WRITE, cache.prefix());
                             case Output.Jdbc jdbc -> on(CONNECTION, Action.WRITE, jdbc.connection());
+                        })));
+        pipeline.schemas()
+                .forEach((path, origin) -> needs.add(new Need(
+                        path,
+                        switch (origin) {
+                            case TopicSchema.File(Location file) ->
+                                on(FILES, Action.READ, file.bucket() + "/" + file.path());
+                            case TopicSchema.Registry(String connection) -> on(CONNECTION, Action.READ, connection);
                         })));
         return needs;
     }

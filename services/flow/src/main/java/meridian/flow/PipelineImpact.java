@@ -11,10 +11,12 @@ import meridian.component.Impact;
 import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
 import meridian.pipeline.Input;
+import meridian.pipeline.Location;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
+import meridian.pipeline.TopicSchema;
 
 /**
  * The impact of a region's failure on the pipelines that run or are scheduled.
@@ -65,7 +67,11 @@ record PipelineImpact(long active, Map<NodeId, Integer> capacities) {
                 .and(failure.needs(ResourceImpact.DEFAULT_SPACE))
                 .and(failure.storedIn("bucket " + Buckets.SYSTEM))
                 .and(ofSources(pipeline, failure))
-                .and(ofSinks(pipeline, failure));
+                .and(ofSinks(pipeline, failure))
+                .and(Impact.worst(pipeline.schemas().values().stream().map(origin -> switch (origin) {
+                    case TopicSchema.File(Location file) -> failure.needs("bucket " + file.bucket());
+                    case TopicSchema.Registry _ -> EXTERNAL;
+                })));
     }
 
     private static Impact ofSources(Pipeline pipeline, RegionFailure failure) {

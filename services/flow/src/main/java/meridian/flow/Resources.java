@@ -31,6 +31,7 @@ import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
+import meridian.pipeline.TopicSchema;
 import meridian.pipeline.WorkerApi;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
@@ -127,6 +128,11 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                             case Output.Topic _, Output.Files _ -> Optional.<String>empty();
                         })
                         .ifPresent(error -> missing.put(Progress.sink(name), error)));
+        pipeline.schemas().forEach((path, origin) -> {
+            if (origin instanceof TopicSchema.Registry(String connection)) {
+                connectionError(connection, each -> !each.isDatabase()).ifPresent(error -> missing.put(path, error));
+            }
+        });
         return missing;
     }
 

@@ -118,13 +118,20 @@ class ExternalClusterTest {
     void a_batch_reads_looks_up_and_writes_keys_and_files_from_the_task_managers() throws IOException {
         startFlink("");
         visit(0, 20);
+        flow.topics("ages");
+        flow.upload(
+                "lake/age.proto", "syntax = 'proto3'; message Age { int32 age = 1; int64 n = 2; }".replace('\'', '"'));
+        String sinks = """
+              files: {from: ages, files: "s3://lake/ages"}
+              topic: {from: ages, topic: ages, format: protobuf, schema: {file: "s3://lake/age.proto", message: Age}}
+            """;
 
-        assertThat(flow.commands.done("flow run --cluster big "
-                        + flow.file(AGES.formatted(true) + "  files: {from: ages, files: 's3://lake/ages'}")))
+        assertThat(flow.commands.done("flow run --cluster big " + flow.file(AGES.formatted(true) + sinks)))
                 .contains("has finished");
 
         awaitVisitsPerAge(4);
         assertThat(flow.commands.done("files ls s3://lake/ages/")).contains(".parquet");
+        assertThat(flow.awaitMessages("ages", 5)).hasSize(5);
     }
 
     @Test

@@ -104,7 +104,7 @@ public sealed interface Input {
                 "topic, webhook, files, keys, http, jdbc, postgres and mysql",
                 new Webhook(1),
                 List.of(
-                        source.optional("topic", Syntax.TOPIC, "A topic of JSON objects.")
+                        source.optional("topic", Syntax.TOPIC, "A topic. Each message is a record.")
                                 .map(Topic::new),
                         source.groupOrSwitch(
                                 "webhook",

@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.io.Serializable;
 import java.net.URL;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -11,7 +12,7 @@ import meridian.server.config.Kind;
  *
  * @param path without a slash at either end; empty for the whole bucket
  */
-public record Location(String bucket, String path) {
+public record Location(String bucket, String path) implements Serializable {
     private static final Pattern URL =
             Pattern.compile("s3://([a-z0-9][a-z0-9-]{1,61}[a-z0-9])(?:/(?!\\.|/|.*/[./])([\\w=./-]{0,512}?))?/?");
     static final Kind<Location> KIND =

@@ -67,7 +67,7 @@ public sealed interface Output {
                 "topic, files, keys, cache and jdbc",
                 new Topic(""),
                 List.of(
-                        sink.optional("topic", Syntax.TOPIC, "A topic. Each row is a JSON object.")
+                        sink.optional("topic", Syntax.TOPIC, "A topic. Each row is a message.")
                                 .map(Topic::new),
                         sink.optional("files", Location.KIND, "A folder in a bucket.")
                                 .map(Files::new),

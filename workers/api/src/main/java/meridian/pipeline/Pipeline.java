@@ -105,6 +105,16 @@ public record Pipeline(
         return inputs;
     }
 
+    /** Returns where the schemas of its topics are, by their keys in the file. */
+    public Map<String, TopicSchema.Origin> schemas() {
+        Map<String, TopicSchema.Origin> schemas = new LinkedHashMap<>();
+        sources.forEach((source, each) ->
+                each.schema().ifPresent(schema -> schemas.put(Progress.source(source) + ".schema", schema.origin())));
+        sinks.forEach((sink, each) ->
+                each.schema().ifPresent(schema -> schemas.put(Progress.sink(sink) + ".schema", schema.origin())));
+        return schemas;
+    }
+
     /** Returns the key in the file of a source, a lookup or a step. */
     public String partOf(String table) {
         return sources.containsKey(table)

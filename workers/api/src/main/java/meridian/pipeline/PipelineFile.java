@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.base.Spelling;
@@ -117,7 +118,13 @@ public final class PipelineFile {
 
     private void validateInput(String at, Source source) {
         Input input = source.input();
-        onlyFor(input instanceof Input.Files, "files", at, "format");
+        validateFormat(
+                at, input instanceof Input.Files, input instanceof Input.Topic, source.format(), source.schema());
+        onlyFor(
+                source.schema().stream().allMatch(schema -> schema.origin() instanceof TopicSchema.File),
+                "a schema file and sinks",
+                at,
+                "schema.message");
         onlyFor(source.isPolled(), "files, http and jdbc", at, "every");
         onlyFor(input instanceof Input.Topic || input instanceof Input.Keys, "a topic and keys", at, "bounded");
         onlyFor(input instanceof Input.Topic, "a topic", at, "start");
@@ -136,6 +143,23 @@ public final class PipelineFile {
                         || jdbc.cursor().isPresent() == source.every().isPresent(),
                 at + "jdbc",
                 "set both cursor and every, or neither");
+    }
+
+    private void validateFormat(
+            String at, boolean isFiles, boolean isTopic, Optional<Format> given, Optional<TopicSchema> schema) {
+        Format format = given.orElse(Format.JSON);
+        onlyFor(isFiles || isTopic, "files and a topic", at, "format");
+        require(!isFiles || !format.needsSchema(), at + "format", "avro and protobuf apply only to a topic");
+        require(
+                !isTopic || format.needsSchema() || format == Format.JSON,
+                at + "format",
+                "a topic has json, avro or protobuf");
+        require(
+                !isTopic || !format.needsSchema() || schema.isPresent(),
+                at + "schema",
+                "is missing; name a file or a registry");
+        require(format.needsSchema() || schema.isEmpty(), at + "schema", "applies only to avro and protobuf");
+        onlyFor(format == Format.PROTOBUF, "protobuf", at, "schema.message");
     }
 
     private void validateColumns(String at, Source source) {
@@ -184,7 +208,8 @@ public final class PipelineFile {
                 List.of(sink.from()),
                 Stream.concat(pipeline.sources().keySet().stream(), pipeline.steps().keySet().stream())
                         .toList());
-        onlyFor(toFiles, "files", at, "format", "partition-by", "retention");
+        validateFormat(at, toFiles, sink.output() instanceof Output.Topic, sink.format(), sink.schema());
+        onlyFor(toFiles, "files", at, "partition-by", "retention");
         onlyFor(toFiles && sink.fileFormat() == Format.PARQUET, "Parquet files", at, "compact");
         onlyFor(!toFiles, "a topic, keys, cache and jdbc", at, "key");
         require(sink.fileFormat() != Format.CSV, at + "format", "csv can only be read");

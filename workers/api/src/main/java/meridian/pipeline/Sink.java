@@ -14,6 +14,7 @@ public record Sink(
         Output output,
         List<String> key,
         Optional<Format> format,
+        Optional<TopicSchema> schema,
         List<String> partitionBy,
         Optional<Duration> compact,
         Optional<Duration> retention) {
@@ -24,7 +25,11 @@ public record Sink(
                 fields.optional("where", Kinds.TEXT, "A SQL condition."),
                 Output.read(fields),
                 fields.values("key", Syntax.COLUMN, "The columns that identify a row, for updates and deletes."),
-                fields.optional("format", Kind.oneOf(Format.class), "The format of files. Default: parquet."),
+                fields.optional(
+                        "format",
+                        Kind.oneOf(Format.class),
+                        "The format of files (default: parquet), or of a topic (default: json)."),
+                TopicSchema.read(fields),
                 fields.values("partition-by", Syntax.COLUMN, "Files are written to folders COLUMN=VALUE."),
                 fields.optional(
                         "compact",
@@ -34,6 +39,6 @@ public record Sink(
     }
 
     public Format fileFormat() {
-        return format.orElse(Format.PARQUET);
+        return format.filter(_ -> output instanceof Output.Files).orElse(Format.PARQUET);
     }
 }

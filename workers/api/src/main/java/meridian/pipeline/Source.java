@@ -22,6 +22,7 @@ import meridian.server.config.Kinds;
 public record Source(
         Input input,
         Optional<Format> format,
+        Optional<TopicSchema> schema,
         Optional<Duration> every,
         boolean bounded,
         Start start,
@@ -90,7 +91,9 @@ public record Source(
         Input input = Input.read(fields);
         return new Source(
                 input,
-                fields.optional("format", Kind.oneOf(Format.class), "The format of files."),
+                fields.optional(
+                        "format", Kind.oneOf(Format.class), "The format of files, or of a topic (default: json)."),
+                TopicSchema.read(fields),
                 fields.optional(
                         "every",
                         Syntax.INTERVAL,

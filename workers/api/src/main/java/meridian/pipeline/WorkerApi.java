@@ -22,7 +22,7 @@ public final class WorkerApi {
     public static final int TASK_REQUEST_BYTES_MAX = 4 << 20;
 
     // From the node to the worker.
-    public static final Method<Definition, Plan> CHECK = new Method<>("check", Definition.class, Plan.class);
+    public static final Method<CheckRequest, Plan> CHECK = new Method<>("check", CheckRequest.class, Plan.class);
     public static final Method<PreviewRequest, Preview> PREVIEW =
             new Method<>("preview", PreviewRequest.class, Preview.class);
     /** Returns when the attempt has ended. */
@@ -168,6 +168,9 @@ public final class WorkerApi {
         /** Another attempt would fail too, or lose data. */
         FAILED
     }
+
+    /** @param environment is needed only to read the schemas of topics */
+    public record CheckRequest(Definition definition, Environment environment) {}
 
     /** @param samples by source: JSON objects that replace its input */
     public record PreviewRequest(

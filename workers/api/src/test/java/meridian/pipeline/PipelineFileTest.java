@@ -39,6 +39,11 @@ class PipelineFileTest {
         topic: output  | keys: {prefix: a}           | line 8: sinks.copy.key: is missing
         topic: output  | topic: output, compact: 1m  | applies only to Parquet files
         topic: output  | topic: &a b, where: *a      | aliases are not supported
+        topic: output  | topic: output, format: avro | sinks.copy.schema: is missing
+        topic: output  | topic: output, format: parquet      | a topic has json, avro or protobuf
+        topic: output  | files: s3://lake/a, format: avro    | apply only to a topic
+        topic: output  | topic: b, schema: {registry: a}     | applies only to avro and protobuf
+        topic: output  | topic: b, format: avro, schema: {registry: a, message: B} | applies only to protobuf
         sinks:         | sinks: ]                    | line 7: this is not YAML
         """)
     void an_error_names_its_line(String valid, String invalid, String error) {

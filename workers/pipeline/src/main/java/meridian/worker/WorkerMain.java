@@ -37,7 +37,7 @@ public final class WorkerMain {
             return monitor.progress();
         });
         rpc.handle(WorkerApi.STOP, stop::complete);
-        serve(rpc, WorkerApi.CHECK, WorkerMain::check);
+        serve(rpc, WorkerApi.CHECK, request -> check(request.definition(), request.environment()));
         serve(rpc, WorkerApi.PREVIEW, request -> preview(request, node));
         serve(rpc, WorkerApi.RUN, launch -> {
             connect(launch);
@@ -74,17 +74,22 @@ public final class WorkerMain {
     }
 
     static Plan check(WorkerApi.Definition definition) {
+        return check(definition, WorkerApi.Environment.NONE);
+    }
 
-        return new Compiler(definition, WorkerApi.Environment.NONE, WorkerApi.Attempt.NONE)
-                .compile("check", WorkerApi.Attempt.NONE.folder(), Optional.empty())
+    private static Plan check(WorkerApi.Definition definition, WorkerApi.Environment environment) {
+        Compiler compiler = new Compiler(definition, environment, WorkerApi.Attempt.NONE);
+        Plan plan = compiler.compile("check", WorkerApi.Attempt.NONE.folder(), Optional.empty())
                 .plan();
+        compiler.checkSchemas();
+        return plan;
     }
 
     static WorkerApi.Preview preview(WorkerApi.PreviewRequest request, NodeClient node) throws Exception {
 
         CompletableFuture<ClusterClient<?>> cluster = EmbeddedFlink.start(1, _ -> {});
         JobGraph job = new Compiler(request.definition(), request.environment(), WorkerApi.Attempt.NONE)
-                .preview(new Sampler(request, node)::sample, request.records());
+                .preview(new Sampler(request, node)::sample, request.samples().keySet(), request.records());
         RunningJob.submit(cluster.join(), job).awaitSuccess();
         return PreviewRows.take();
     }

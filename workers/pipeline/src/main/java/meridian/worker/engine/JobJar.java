@@ -34,6 +34,7 @@ public final class JobJar {
             "meridian-|flink-(?!connector-kafka|parquet)|janino|commons-compiler|frocksdb|scala-|kryo|minlog|reflectasm|objenesis|logback|slf4j";
     private static final String PARQUET = "flink-parquet|parquet-|hadoop-";
     private static final String MODELS = "tribuo-|olcut-|libsvm";
+    private static final String SCHEMAS = "avro-|wire-|okio-|kotlin-|proto-google-";
     private static final String CAPTURE = "debezium-|connect-|antlr|mysql-binlog";
 
     private static final String SERVICES = "META-INF/services/";
@@ -73,6 +74,7 @@ public final class JobJar {
                 || pipeline.sinks().values().stream().anyMatch(sink -> sink.output() instanceof Output.Files);
         Pattern unused = Pattern.compile(PROVIDED
                 + (hasFiles ? "" : "|" + PARQUET)
+                + (pipeline.schemas().isEmpty() ? "|" + SCHEMAS : "")
                 + (definition.models().isEmpty() ? "|" + MODELS : "")
                 + (definition.models().values().stream().map(Path::of).anyMatch(ModelFile::isOnnx)
                         ? ""

@@ -29,6 +29,7 @@ import org.apache.flink.table.types.logical.DecimalType;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.NullType;
+import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeParser;
 import org.jspecify.annotations.Nullable;
 
@@ -111,9 +112,22 @@ record Column(
             }
         }
         if (NESTED.contains(root)) {
-            return nested.convert(json.readValueAsTree());
+            JsonNode value = json.readValueAsTree();
+            checkDecimals(type, value);
+            return nested.convert(value);
         }
         return parse(token.isStructStart() ? json.<JsonNode>readValueAsTree().toString() : json.getText());
+    }
+
+    /** Flink's converter of nested values does not limit the digits. */
+    private static void checkDecimals(LogicalType type, JsonNode value) {
+        if (type instanceof RowType row) {
+            row.getFields().forEach(field -> checkDecimals(field.getType(), value.path(field.getName())));
+        } else if (!type.getChildren().isEmpty()) {
+            value.forEach(element -> checkDecimals(type.getChildren().getLast(), element));
+        } else if (type instanceof DecimalType && (value.isNumber() || value.isTextual())) {
+            var _ = number(value.asText());
+        }
     }
 
     private Object parse(String text) {

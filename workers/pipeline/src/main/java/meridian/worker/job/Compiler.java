@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
@@ -88,7 +89,7 @@ public final class Compiler {
      */
     public record Jobs(Optional<JobGraph> batch, JobGraph streaming, Plan plan) {}
 
-    /** The records of a source for a preview, as JSON; empty for files that are to be read. */
+    /** The records of a source for a preview; empty for files that are to be read. */
     public interface Samples {
         Optional<List<byte[]>> of(String name, Source source) throws Exception;
     }
@@ -189,13 +190,19 @@ public final class Compiler {
                                     : computing.changes(table, sink.key()));
                     computing.assignStateIds(rows.getTransformation(), part);
                     List<DataStream<RowData>> failed = RowErrors.of(part, rows);
+                    Optional<RowEncoder> encoder = encoder(name);
+                    DataStream<RowData> encoded =
+                            encoder.map(each -> each.apply(rows, failed)).orElse(rows);
+                    RowType produced = encoder.map(RowEncoder::producedType).orElse(type);
                     if (!failed.isEmpty()) {
                         errors.add(RowErrors.counted(part, deadLetters.apply("errors." + name, failed)));
                     }
                     return sinks.write(
                             name,
                             sink,
-                            pipeline.isBatch() ? batch.transfer(part, List.of(rows), InternalTypeInfo.of(type)) : rows,
+                            pipeline.isBatch()
+                                    ? batch.transfer(part, List.of(encoded), InternalTypeInfo.of(produced))
+                                    : encoded,
                             type);
                 }));
         rejects.forEach((name, rows) -> sinks.writeRejects(
@@ -205,6 +212,22 @@ public final class Compiler {
         if (!errors.isEmpty()) {
             sinks.writeRejects("steps", Optional.empty(), RowErrors.union(errors));
         }
+    }
+
+    private Optional<RowEncoder> encoder(String sink) {
+        Table table = Objects.requireNonNull(views.get(Progress.sink(sink)));
+        return RowEncoder.of(sink, pipeline.sink(sink), Rows.typeOf(table), storage);
+    }
+
+    /** Loads the schemas of a compiled pipeline. Compiling does not, because its errors are permanent. */
+    public void checkSchemas() {
+        pipeline.sources()
+                .forEach((name, source) -> MessageParser.formatOf(source, storage)
+                        .ifPresent(format -> at(Progress.source(name) + ".schema", Executors.callable(format::check))));
+        pipeline.sinks()
+                .keySet()
+                .forEach(name -> encoder(name)
+                        .ifPresent(encoder -> at(Progress.sink(name) + ".schema", Executors.callable(encoder::load))));
     }
 
     /** Makes the sources of each step wait for each other, and counts late rows in the first step that combines their watermarks. */
@@ -236,16 +259,23 @@ public final class Compiler {
         return horizons.computeIfAbsent(source, _ -> new HashSet<>());
     }
 
-    /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
-    public JobGraph preview(Samples samples, int records) {
+    /**
+     * A job that writes nothing, and collects the rows of each part in {@link PreviewRows}.
+     *
+     * @param replaced the sources whose samples are JSON from the user
+     */
+    public JobGraph preview(Samples samples, Set<String> replaced, int records) {
         JobBuilder job = newJob(pipeline.isBatch() ? JobBuilder.Mode.BATCH : JobBuilder.Mode.TRANSIENT);
         define(job, (name, source, parser) -> {
             Optional<List<byte[]>> sample = samples.of(name, source);
             List<RowData> rows = new ArrayList<>();
             if (sample.isPresent()) {
+                MessageParser messages = replaced.contains(name)
+                        ? new MessageParser(parser, null)
+                        : MessageParser.of(source, parser, storage);
                 sample.get()
-                        .forEach(json ->
-                                rows.add(parser.parse(json, StringData.fromString("sample"), rows.size() + 1L, false)));
+                        .forEach(each -> rows.add(
+                                messages.parse(each, StringData.fromString("sample"), rows.size() + 1L, false)));
             } else {
                 for (FileStatus object :
                         Folders.dataObjects(Storage.path(attempt, source.input().describe()))) {
@@ -271,6 +301,9 @@ public final class Compiler {
         views.forEach((part, table) -> at(part, () -> {
             DataStream<RowData> rows = job.changes(table, List.of());
             deadLetters.addAll(RowErrors.of(part, rows));
+            pipeline.sinks().keySet().stream()
+                    .filter(name -> Progress.sink(name).equals(part))
+                    .forEach(name -> encoder(name).ifPresent(encoder -> encoder.apply(rows, deadLetters)));
             return PreviewRows.collect(part, rows);
         }));
         deadLetters.forEach(rows -> PreviewRows.collect("rejects", rows));
@@ -368,7 +401,7 @@ public final class Compiler {
                         names.topic(name, source.input()).orElseThrow(),
                         environment.kafka(),
                         attempt.startMillis().getOrDefault(name, 0L),
-                        parser,
+                        MessageParser.of(source, parser, storage),
                         source.isUpdating())
                 .setGroupId(names.group(name));
         if (source.isBounded()) {

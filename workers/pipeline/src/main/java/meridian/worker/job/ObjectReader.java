@@ -90,6 +90,7 @@ final class ObjectReader {
                 case JSON -> reader.json();
                 case CSV -> reader.csv();
                 case PARQUET -> reader.parquet();
+                case AVRO, PROTOBUF -> throw new IllegalArgumentException(format + " applies only to topics");
             };
         } catch (FileNotFoundException _) {
             return reader.skip("the object was deleted before it was read completely");

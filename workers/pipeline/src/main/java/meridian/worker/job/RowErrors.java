@@ -59,11 +59,12 @@ record RowErrors(String part, String operator, RowType type) implements Catching
             throw error;
         }
         return RowDataUtil.isAccumulateMsg(row)
-                ? Optional.of(Prepare.deadLetter(part, RULE, PipelineException.describe(error), operator, json(row)))
+                ? Optional.of(
+                        Prepare.deadLetter(part, RULE, PipelineException.describe(error), operator, json(type, row)))
                 : Optional.empty();
     }
 
-    private byte[] json(RowData row) {
+    static byte[] json(RowType type, RowData row) {
         try {
             return new Rows.Json(type).serialize(row);
         } catch (RuntimeException _) {

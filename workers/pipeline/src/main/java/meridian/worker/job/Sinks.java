@@ -78,12 +78,13 @@ public final class Sinks {
         DataStreamSink<RowData> written = stamped(part, rows)
                 .sinkTo(
                         switch (sink.output()) {
-                            case Output.Topic topic -> topic(part, topic.name(), type, messageKey(type, sink.key()));
+                            case Output.Topic topic ->
+                                topic(part, topic.name(), RowEncoder.value(sink, type), messageKey(type, sink.key()));
                             case Output.Staged staged ->
                                 topic(
                                         part,
                                         names.staging(name, staged),
-                                        type,
+                                        new Rows.Json(type),
                                         Optional.of(new Rows.Json(type, sink.key())));
                             case Output.Files files ->
                                 files(
@@ -110,7 +111,7 @@ public final class Sinks {
                 .sinkTo(topic(
                         part,
                         topic.orElse(names.rejects()),
-                        ((InternalTypeInfo<RowData>) rows.getType()).toRowType(),
+                        new Rows.Json(((InternalTypeInfo<RowData>) rows.getType()).toRowType()),
                         Optional.empty()))
                 .name("rejects")
                 .uid(sinkId("rejects of " + part))
@@ -130,9 +131,9 @@ public final class Sinks {
     }
 
     private KafkaSink<RowData> topic(
-            String part, String topic, RowType type, Optional<SerializationSchema<RowData>> key) {
+            String part, String topic, SerializationSchema<RowData> value, Optional<SerializationSchema<RowData>> key) {
         KafkaSinkBuilder<RowData> builder = KafkaSink.<RowData>builder()
-                .setRecordSerializer(new Messages(topic, key.orElse(null), new Rows.Json(type)))
+                .setRecordSerializer(new Messages(topic, key.orElse(null), value))
                 .setDeliveryGuarantee(DeliveryGuarantee.EXACTLY_ONCE)
                 .setTransactionalIdPrefix(names.transactionalPrefix(attempt.number()) + part + ".")
                 .setTransactionNamingStrategy(TransactionNamingStrategy.POOLING)
@@ -144,7 +145,8 @@ public final class Sinks {
     }
 
     /** A message has the time at which it is written. With the event time, retention would delete the results of old events at once. */
-    private record Messages(String topic, @Nullable SerializationSchema<RowData> key, Rows.Json value)
+    private record Messages(
+            String topic, @Nullable SerializationSchema<RowData> key, SerializationSchema<RowData> value)
             implements KafkaRecordSerializationSchema<RowData>, KafkaDatasetFacetProvider {
         @Override
         public ProducerRecord<byte[], byte[]> serialize(

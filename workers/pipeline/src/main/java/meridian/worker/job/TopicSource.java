@@ -23,7 +23,7 @@ final class TopicSource {
 
     /** @param updating whether it is a staging topic, in which a message with a key is a delete */
     static KafkaSourceBuilder<RowData> builder(
-            String topic, Map<String, String> kafka, long startMillis, RecordParser parser, boolean updating) {
+            String topic, Map<String, String> kafka, long startMillis, MessageParser parser, boolean updating) {
         KafkaSourceBuilder<RowData> builder = KafkaSource.<RowData>builder()
                 .setTopics(topic)
                 .setStartingOffsets(new WithoutReset(
@@ -57,7 +57,7 @@ final class TopicSource {
     }
 
     /** @param origins by partition */
-    private record Deserializer(RecordParser parser, boolean updating, List<StringData> origins)
+    private record Deserializer(MessageParser parser, boolean updating, List<StringData> origins)
             implements KafkaRecordDeserializationSchema<RowData> {
         @Override
         public void deserialize(ConsumerRecord<byte[], byte[]> message, Collector<RowData> out) {
@@ -75,7 +75,7 @@ final class TopicSource {
 
         @Override
         public TypeInformation<RowData> getProducedType() {
-            return parser.producedType();
+            return parser.records().producedType();
         }
     }
 }

@@ -32,6 +32,11 @@ public record Storage(String pipelineId, WorkerApi.Environment environment) impl
         return register();
     }
 
+    /** Returns the path of an {@code s3://} URL in this file system. */
+    public Path pathOf(String url) {
+        return new Path(SCHEME, pipelineId, url.substring("s3:/".length()));
+    }
+
     /** Returns the path of an {@code s3://} URL. */
     public static Path path(WorkerApi.Attempt attempt, String url) {
         return new Path(SCHEME, attempt.pipelineId(), url.substring("s3:/".length()));
