@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
 import meridian.server.PatchedLibrary;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.state.storage.FileSystemCheckpointStorage;
@@ -77,15 +79,24 @@ public final class JobResources {
 
     /** Stores a job's checkpoints in a folder. Each process deserializes the prerequisite before it reads or writes one. */
     public static void storeCheckpoints(StreamGraph job, Path folder, Serializable prerequisite) {
-        job.setCheckpointStorage(new Checkpoints(folder, prerequisite));
+        job.setCheckpointStorage(new Checkpoints(folder, job.getJobConfiguration(), prerequisite));
     }
 
     private static final class Checkpoints extends FileSystemCheckpointStorage {
         final Serializable prerequisite;
 
-        Checkpoints(Path folder, Serializable prerequisite) {
+        private final Configuration job;
+
+        Checkpoints(Path folder, Configuration job, Serializable prerequisite) {
             super(folder);
+            this.job = job;
             this.prerequisite = prerequisite;
+        }
+
+        /** Flink would apply only the cluster's settings, and so add the job's id to the folder. */
+        @Override
+        public FileSystemCheckpointStorage configure(ReadableConfig cluster, ClassLoader loader) {
+            return super.configure(job, loader);
         }
     }
 }
