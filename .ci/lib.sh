@@ -32,12 +32,17 @@ install_databases() {
   PATH=$PATH:$folder/usr/sbin:$folder/usr/bin
 }
 
+install_java_17() {
+  export JAVA_17_HOME=/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)
+  [ -x "$JAVA_17_HOME/bin/java" ] || $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq openjdk-17-jre-headless >/dev/null
+}
+
 # install_flink: Apache's distribution of Flink and Java 17, for services/flow/src/test/stock-flink.
 install_flink() {
   local folder=$PWD/target/conda/flink
-  export FLINK_HOME=$folder/pyflink FLINK_JAVA=/usr/lib/jvm/java-17-openjdk-$(dpkg --print-architecture)/bin/java
+  install_java_17
+  export FLINK_HOME=$folder/pyflink FLINK_JAVA=$JAVA_17_HOME/bin/java
   [ -d "$FLINK_HOME" ] || micromamba create -q -y --no-deps -p "$folder" -c conda-forge apache-flink-libraries=2.2.0
-  [ -x "$FLINK_JAVA" ] || $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq openjdk-17-jre-headless >/dev/null
 }
 
 # maven_with_packages FOLDER GOAL…: builds a project that depends on the Maven repository in $packages. What Maven has cached
