@@ -1,5 +1,6 @@
 package meridian.flow;
 
+import java.util.regex.Pattern;
 import meridian.access.Caller;
 import meridian.cluster.JsonRow;
 import meridian.pipeline.Names;
@@ -28,10 +29,15 @@ record ConnectorCalls(Resources resources, Pipeline pipeline, FlowState.Fence fe
             resources.node().state().catchUp();
             return new WorkerApi.Marks(state.marks(pipeline.name()));
         });
-        calls.handle(WorkerApi.WRITE_KEYS, request -> {
-            check(request.position());
-            return resources.keys().write(pipeline.sink(request.sink()).output(), caller, request.entries());
-        });
+        calls.handle(
+                WorkerApi.WRITE_KEYS,
+                request -> resources
+                        .keys()
+                        .write(
+                                pipeline.sink(request.sink()).output(),
+                                caller,
+                                request.entries(),
+                                () -> check(request.position())));
         resources.keys().serveReads(calls, pipeline, caller);
     }
 
@@ -43,7 +49,10 @@ record ConnectorCalls(Resources resources, Pipeline pipeline, FlowState.Fence fe
     private boolean advance(WorkerApi.Advance request) {
         String mark = request.from().mark();
         Refusal.unless(
-                mark.startsWith(Names.of(pipeline.name()).stagingPrefix()), "That is not the position of a sink.");
+                Resources.stagingTopics(pipeline, new Names(pipeline.name(), fence.epoch())).keySet().stream()
+                                .anyMatch(topic -> mark.matches(Pattern.quote(topic) + "/\\d{1,3}"))
+                        && request.to().matches("\\d{1,18} \\d{1,18}"),
+                "That is not the position of a sink.");
         JsonRow<String> row = resources.state().mark(pipeline.name(), mark);
         resources.state().fenced(fence, txn -> {
             String current = row.get(txn).orElse(WorkerApi.Position.START);

@@ -91,6 +91,7 @@ final class Deployer {
         Refusal.unless(
                 isPackaged(before) || before.stream().allMatch(state::isStopped),
                 "Pipeline \"" + pipeline.name() + "\" has state here, which a jar cannot take over. Stop it first.");
+        before.filter(_ -> isPackaged(before)).ifPresent(old -> JobPackage.requireCompatible(old.pipeline(), pipeline));
         Version version = plan(pipeline, new FlowApi.Deploy(request.text(), "", false, false), owner);
         try (PlannerQueue.Turn turn = joinQueue(owner)) {
             turn.await();

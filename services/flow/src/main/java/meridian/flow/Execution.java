@@ -28,6 +28,10 @@ final class Execution implements Supervisor.Program {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration INSPECT_INTERVAL = Duration.ofSeconds(5);
     private static final long STOP_SECONDS_MAX = 60;
+
+    /** Draining emits all open windows, and Flink then uploads the whole state. */
+    private static final long DRAIN_SECONDS_MAX = 600;
+
     private static final Duration CHECKPOINT_DELAY_MAX = Duration.ofSeconds(45);
     /** A start takes seconds of processor time, so repeated crashes wait longer than the supervisor would. */
     private static final Duration CRASH_DELAY = Duration.ofSeconds(10);
@@ -291,13 +295,14 @@ final class Execution implements Supervisor.Program {
         if (current == null || current.outcome.isDone()) {
             return "";
         }
+        long seconds = drain && current.running ? DRAIN_SECONDS_MAX : STOP_SECONDS_MAX;
         current.rpc.call(WorkerApi.STOP, drain);
         try {
-            WorkerApi.Outcome ended = current.outcome.get(STOP_SECONDS_MAX, TimeUnit.SECONDS);
+            WorkerApi.Outcome ended = current.outcome.get(seconds, TimeUnit.SECONDS);
             progress = ended.progress();
             return ended.error();
         } catch (ExecutionException | TimeoutException _) {
-            return "the worker did not stop within " + STOP_SECONDS_MAX + " s";
+            return "the worker did not stop within " + seconds + " s";
         }
     }
 

@@ -6,6 +6,7 @@ import meridian.component.Buckets;
 import meridian.component.ObjectSource;
 import meridian.pipeline.Input;
 import meridian.pipeline.Location;
+import meridian.pipeline.Names;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Refusal;
@@ -32,6 +33,19 @@ record JobPackage(Resources resources, Workers workers, Location target) {
             throw Refusal.notFound("bucket", target.bucket());
         }
         return new JobPackage(resources, workers, target);
+    }
+
+    /** The previous jar runs until Flink replaces it, so it must keep its permissions and its staging topics. */
+    static void requireCompatible(Pipeline running, Pipeline next) {
+        Names names = Names.of(next.name());
+        Refusal.unless(
+                Permissions.ofServiceAccount(next).containsAll(Permissions.ofServiceAccount(running))
+                        && Resources.stagingTopics(next, names)
+                                .keySet()
+                                .containsAll(
+                                        Resources.stagingTopics(running, names).keySet()),
+                "The previous jar uses a source, a lookup or a sink that this file lacks. Stop its job, and then run `meridian flow stop "
+                        + next.name() + "`.");
     }
 
     /** The worker writes the jar to the pipeline's own folder, so that the credentials in it give no access to the target. */

@@ -104,11 +104,12 @@ final class KeyAccess {
     }
 
     /** Returns why an entry can never be written, or an empty string. */
-    String write(Output output, Caller caller, List<WorkerApi.Entry> entries) {
+    String write(Output output, Caller caller, List<WorkerApi.Entry> entries, Runnable checkPosition) {
         if (entries.stream().anyMatch(entry -> entry.key().length() > KEY_LENGTH_MAX)) {
             return "the key exceeds " + KEY_LENGTH_MAX + " characters";
         }
         if (output instanceof Output.Cache(String prefix, Optional<Duration> ttl)) {
+            checkPosition.run();
             node.services()
                     .use(CacheClient.class)
                     .write(
@@ -124,6 +125,7 @@ final class KeyAccess {
         Store store = store(keys.space(), caller);
         for (List<WorkerApi.Entry> batch :
                 entries.stream().gather(Gatherers.windowFixed(WRITES_IN_FLIGHT)).toList()) {
+            checkPosition.run();
             var replies = batch.stream()
                     .map(entry -> store.transact(
                             Transaction.of(operation(Bytes.utf8(keys.prefix() + entry.key()), entry.value()))))

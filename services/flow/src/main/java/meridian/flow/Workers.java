@@ -100,7 +100,7 @@ final class Workers {
     /** A worker learns the ports of brokers and databases only when it runs. */
     List<String> command(Sandbox sandbox, String name, String... options) {
         requireInstalled();
-        sandbox.write(scratch(name)).connectAnywhere().memory(memoryBytesMax());
+        sandbox.write(scratch(name)).connectAnywhere().memory(memoryBytesMax()).cachingFiles();
         keyStores.forEach(sandbox::read);
         List<String> all = new ArrayList<>(List.of(
                 "-Xms" + Math.min(heapBytes, 256 << 20),

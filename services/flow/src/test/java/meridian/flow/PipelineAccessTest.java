@@ -90,7 +90,7 @@ class PipelineAccessTest {
     }
 
     private String write(String prefix, String space, String key, String value) {
-        return keys.write(new Output.Keys(prefix, space), ANNA, List.of(new WorkerApi.Entry(key, value)));
+        return keys.write(new Output.Keys(prefix, space), ANNA, List.of(new WorkerApi.Entry(key, value)), () -> {});
     }
 
     @Test

@@ -1,5 +1,6 @@
 package meridian.pipeline;
 
+import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -64,17 +66,11 @@ public record Database(Connection connection, java.sql.Connection jdbc) implemen
     }
 
     /** The JVM looks for drivers only once, and so misses those of later jobs in a task manager. */
-    private static void loadDriver(Connection connection) throws SQLException {
-        try {
-            Class.forName(
-                    switch (connection.url().getScheme()) {
-                        case "mysql" -> "com.mysql.cj.jdbc.Driver";
-                        case "mariadb" -> "org.mariadb.jdbc.Driver";
-                        default -> "org.postgresql.Driver";
-                    });
-        } catch (ClassNotFoundException e) {
-            throw new SQLException("There is no driver for " + connection, e);
-        }
+    private static void loadDriver(Connection connection) {
+        ServiceLoader.load(Driver.class, Database.class.getClassLoader()).stream()
+                .filter(driver ->
+                        driver.type().getName().contains(connection.url().getScheme()))
+                .forEach(ServiceLoader.Provider::get);
     }
 
     /** The driver's properties in the URL. */

@@ -48,6 +48,9 @@ final class PipelineRun {
     private static final String RESULTS = "results";
     private static final String WRITTEN = "written";
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
+    /** The first checkpoint waits until all state is downloaded, and then uploads all of it. */
+    private static final Duration FIRST_CHECKPOINT_TIMEOUT = Duration.ofHours(2);
+
     /** Sinks commit a moment after a checkpoint. What they have not committed by then is committed at the next start. */
     private static final Duration COMMIT_DELAY = Duration.ofSeconds(2);
 
@@ -139,7 +142,10 @@ final class PipelineRun {
         }
         if (!(predecessor.finished() && pipeline.isBatch()) && !launch.marks().containsKey(WRITTEN)) {
             if (!stream(
-                    cluster.join(), jobs.streaming(), predecessor.checkpoint().orElse(launch.checkpoint()))) {
+                    cluster.join(),
+                    compiler,
+                    jobs.streaming(),
+                    predecessor.checkpoint().orElse(launch.checkpoint()))) {
                 return false;
             }
             node.mark(WRITTEN, "");
@@ -188,7 +194,8 @@ final class PipelineRun {
     }
 
     /** Returns whether the job has reached the end of its sources. */
-    private boolean stream(ClusterClient<?> cluster, JobGraph graph, String checkpoint) throws Exception {
+    private boolean stream(ClusterClient<?> cluster, Compiler compiler, JobGraph graph, String checkpoint)
+            throws Exception {
         if (!checkpoint.isEmpty()) {
             LOG.info("Restoring {}", checkpoint);
             graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(
@@ -218,36 +225,55 @@ final class PipelineRun {
             }
         }
         if (monitor.isRunning()) {
-            shutDown(running);
+            shutDown(running, compiler);
         }
         return false;
     }
 
-    private void shutDown(RunningJob running) throws Exception {
+    private void shutDown(RunningJob running, Compiler compiler) throws Exception {
         if (stop.join()) {
             running.drain(Storage.ofAttempt(attempt).toString());
             monitor.update(running.awaitSuccess());
-            connectors.finishDeliveries(Connectors.Share.ALL).get(CANCEL_SECONDS, TimeUnit.SECONDS);
+            if (isExternal() && ConnectorTask.Phase.AFTER.isNeededBy(pipeline)) {
+                RunningJob last = submit(
+                        running.cluster(),
+                        compiler.connectors(external.jobName(pipeline.name()), launch, ConnectorTask.Phase.AFTER));
+                awaitDelivery(last.result());
+                last.awaitSuccess();
+            } else {
+                awaitDelivery(connectors.finishDeliveries(Connectors.Share.ALL));
+            }
         } else if (checkpoint(running)) {
             Thread.sleep(COMMIT_DELAY);
         }
         LOG.info("Stopped the job");
     }
 
+    /** Waits as long as no connector fails. The node limits the time of a stop. */
+    private void awaitDelivery(CompletableFuture<?> delivery) {
+        while (!delivery.thenApply(_ -> true)
+                .completeOnTimeout(false, CANCEL_SECONDS, TimeUnit.SECONDS)
+                .join()) {
+            if (monitor.progress().isDegraded()) {
+                throw new PipelineException("A sink has not received its last rows");
+            }
+        }
+    }
+
     /** Returns whether it has succeeded. */
     private boolean checkpoint(RunningJob running) {
+        Duration timeout = monitor.isRunning() ? CHECKPOINT_TIMEOUT : FIRST_CHECKPOINT_TIMEOUT;
         long triggered = Machine.clock().unixMillis();
-        CompletableFuture<Long> checkpoint =
-                running.checkpoint().orTimeout(CHECKPOINT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture<Long> checkpoint = running.checkpoint().orTimeout(timeout.toSeconds(), TimeUnit.SECONDS);
         CompletableFuture.anyOf(checkpoint, running.result())
                 .exceptionally(_ -> false)
                 .join();
         if (checkpoint.state() != Future.State.SUCCESS) {
             if (!running.result().isDone()
                     && Machine.clock().unixMillis() - transactionsOpenSince
-                            > CHECKPOINT_TIMEOUT.plus(pipeline.checkpoint()).toMillis()) {
+                            > timeout.plus(pipeline.checkpoint()).toMillis()) {
                 throw new PipelineException(
-                        "No checkpoint has completed for " + CHECKPOINT_TIMEOUT.toMinutes() + " minutes",
+                        "No checkpoint has completed for " + timeout.toMinutes() + " minutes",
                         checkpoint.exceptionNow());
             }
             return false;
@@ -308,13 +334,18 @@ final class PipelineRun {
 
     /** Deletes the checkpoints of earlier attempts. */
     private void deleteCheckpoints() throws IOException {
-        Folders.delete(Storage.path(attempt, attempt.folder()), object -> {
-            String path = Storage.url(object.getPath());
-            return !path.startsWith(results)
-                    && Long.parseLong(path.substring(attempt.folder().length() + 1)
-                                    .split("/", 2)[0])
-                            < attempt.number();
-        });
+        Path folder = Storage.path(attempt, attempt.folder());
+        Folders.delete(
+                folder,
+                object -> !Storage.url(object.getPath()).startsWith(results) && isEarlier(object.getPath(), attempt));
+        Folders.abortUploads(folder, path -> isEarlier(path, attempt));
+    }
+
+    private static boolean isEarlier(Path object, WorkerApi.Attempt attempt) {
+        return Long.parseLong(Storage.url(object)
+                        .substring(attempt.folder().length() + 1)
+                        .split("/", 2)[0])
+                < attempt.number();
     }
 
     /** A restore commits the files of its checkpoint again, and fails if one has been deleted. So those are kept. */
@@ -339,6 +370,7 @@ final class PipelineRun {
         for (FileStatus object : objects) {
             folder.getFileSystem().delete(object.getPath(), false);
         }
+        Folders.abortUploads(folder, path -> isEarlier(path, launch.attempt()));
         launch.captured()
                 .forEach(database ->
                         ReplicationSlot.dropAllExcept(database, launch.attempt().pipelineId(), Set.of(), node));

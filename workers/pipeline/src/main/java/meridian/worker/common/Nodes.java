@@ -85,6 +85,10 @@ public final class Nodes {
         } catch (IOException | UncheckedIOException e) {
             current.compareAndSet(index, (index + 1) % nodes.size());
             throw new IOException(e.getMessage(), e);
+        } catch (PipelineException e) {
+            // A node that is behind refuses a new token.
+            current.compareAndSet(index, (index + 1) % nodes.size());
+            throw e;
         }
     }
 }

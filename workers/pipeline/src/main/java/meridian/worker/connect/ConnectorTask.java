@@ -25,6 +25,7 @@ import org.apache.flink.streaming.api.functions.source.legacy.SourceFunction;
  * Runs a share of the {@link Connectors} on a task manager, so that no record of a job on an external cluster passes through its worker.
  * It emits nothing and has no state in Flink: records and positions are in the staging topics.
  */
+@SuppressWarnings("deprecation") // The readers of the newer kind of source have no accumulators.
 public final class ConnectorTask extends RichParallelSourceFunction<Boolean> {
     private static final String NAME = "connectors";
 
@@ -34,7 +35,7 @@ public final class ConnectorTask extends RichParallelSourceFunction<Boolean> {
         BEFORE,
         /** It is a part of the pipeline's streaming job. */
         DURING,
-        /** It ends when the results of a batch are delivered. */
+        /** It ends when the results of a batch or a drained job are delivered. */
         AFTER;
 
         public boolean isNeededBy(Pipeline pipeline) {
@@ -43,9 +44,7 @@ public final class ConnectorTask extends RichParallelSourceFunction<Boolean> {
                     pipeline.sources().values().stream().anyMatch(source -> Connectors.isAwaited(pipeline, source));
                 case DURING -> !pipeline.isBatch();
                 case AFTER ->
-                    pipeline.isBatch()
-                            && pipeline.sinks().values().stream()
-                                    .anyMatch(sink -> sink.output() instanceof Output.Staged);
+                    pipeline.sinks().values().stream().anyMatch(sink -> sink.output() instanceof Output.Staged);
             };
         }
     }
@@ -59,7 +58,6 @@ public final class ConnectorTask extends RichParallelSourceFunction<Boolean> {
         this.phase = phase;
     }
 
-    @SuppressWarnings("deprecation") // The readers of the newer kind of source have no accumulators.
     public static void addTo(StreamExecutionEnvironment job, WorkerApi.Launch launch, Phase phase) {
         job.addOperator(job.addSource(new ConnectorTask(launch, phase), NAME, Types.BOOLEAN)
                 .uid(NAME)

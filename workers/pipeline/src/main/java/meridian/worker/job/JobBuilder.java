@@ -48,8 +48,8 @@ import org.apache.flink.types.Row;
 
 /** One Flink job while it is built, and the ids of its stateful operators. */
 final class JobBuilder {
-    /** The worker triggers checkpoints itself, once it has passed the fence. */
-    private static final String NO_PERIODIC_CHECKPOINTS = "36500 d";
+    /** The worker triggers checkpoints itself, once it has passed the fence, and limits their time. */
+    private static final String NEVER = "36500 d";
 
     /** The planner's operators that can retract their results. */
     private static final Pattern RETRACTING =
@@ -129,6 +129,9 @@ final class JobBuilder {
                     "true",
                     "state.backend.rocksdb.memory.partitioned-index-filters",
                     "true",
+                    // Each upload has a buffer on the heap.
+                    "state.backend.rocksdb.checkpoint.transfer.thread.num",
+                    "1",
                     "execution.checkpointing.incremental",
                     "true",
                     "execution.checkpointing.mode",
@@ -146,7 +149,9 @@ final class JobBuilder {
                                 "execution.checkpointing.create-subdir",
                                 "false",
                                 "execution.checkpointing.interval",
-                                NO_PERIODIC_CHECKPOINTS,
+                                NEVER,
+                                "execution.checkpointing.timeout",
+                                NEVER,
                                 "execution.checkpointing.data-inline-threshold",
                                 "100 kb",
                                 "execution.checkpointing.externalized-checkpoint-retention",

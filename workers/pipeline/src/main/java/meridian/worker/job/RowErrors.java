@@ -13,9 +13,9 @@ import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.transformations.OneInputTransformation;
 import org.apache.flink.table.data.RowData;
-import org.apache.flink.table.data.util.RowDataUtil;
 import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
 
 /** Turns a row that fails in an expression, a lookup or a sink's key into a dead letter. An operator with state cannot skip a row. */
 record RowErrors(String part, String operator, RowType type) implements CatchingOperator.Handler {
@@ -49,7 +49,7 @@ record RowErrors(String part, String operator, RowType type) implements Catching
         return streams.stream().reduce((one, other) -> one.union(other)).orElseThrow();
     }
 
-    /** The retraction of a row fails like the row itself, which already has a dead letter. */
+    /** The old row of an update already has a dead letter. A delete gets one, since an earlier version may remain in the sink. */
     @Override
     public Optional<RowData> handle(RowData row, Exception error) throws Exception {
         if (PipelineException.causes(error).stream()
@@ -58,7 +58,7 @@ record RowErrors(String part, String operator, RowType type) implements Catching
                         || cause instanceof Error)) {
             throw error;
         }
-        return RowDataUtil.isAccumulateMsg(row)
+        return row.getRowKind() != RowKind.UPDATE_BEFORE
                 ? Optional.of(
                         Prepare.deadLetter(part, RULE, PipelineException.describe(error), operator, json(type, row)))
                 : Optional.empty();

@@ -103,7 +103,9 @@ final class Watermarks implements WatermarkGenerator<RowData> {
     private static final class HorizonReader implements Serializable {
         private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-        final Storage storage;
+        @SuppressWarnings("unused")
+        private final Storage storage;
+
         private final String own;
         private final Set<String> related;
         private final Map<String, Horizon> horizons = new ConcurrentHashMap<>();

@@ -83,7 +83,8 @@ public final class JobResources {
     }
 
     private static final class Checkpoints extends FileSystemCheckpointStorage {
-        final Serializable prerequisite;
+        @SuppressWarnings("unused") // It only has to be deserialized.
+        private final Serializable prerequisite;
 
         private final Configuration job;
 

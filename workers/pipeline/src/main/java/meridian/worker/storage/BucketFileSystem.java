@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import meridian.s3.ObjectName;
 import meridian.s3.Xml;
 import org.apache.flink.core.fs.BlockLocation;
@@ -75,6 +76,19 @@ final class BucketFileSystem extends FileSystem {
             query.put("continuation-token", next);
         } while (!next.isEmpty());
         return children.toArray(FileStatus[]::new);
+    }
+
+    /** Aborts up to 1,000 unfinished uploads. */
+    void abortUploads(Path folder, Predicate<Path> which) throws IOException {
+        ObjectName name = ObjectClient.nameOf(folder);
+        for (Xml upload : client.send("GET", name.with(""), Map.of("uploads", "", "prefix", name.key() + "/"))
+                .xml()
+                .all("Upload")) {
+            ObjectName object = name.with(upload.text("Key"));
+            if (which.test(pathOf(object))) {
+                client.send("DELETE", object, Map.of("uploadId", upload.text("UploadId")));
+            }
+        }
     }
 
     private Path pathOf(ObjectName name) {

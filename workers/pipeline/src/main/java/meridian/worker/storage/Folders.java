@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.apache.flink.core.fs.FileStatus;
+import org.apache.flink.core.fs.FileSystem;
 import org.apache.flink.core.fs.Path;
 
 /** Folders in buckets. It never requests a folder's status, which fails for an empty one and needs a wider permission. */
@@ -37,5 +38,10 @@ public final class Folders {
                 folder.getFileSystem().delete(object.getPath(), false);
             }
         }
+    }
+
+    /** Deletes the parts that a killed process has uploaded. */
+    public static void abortUploads(Path folder, Predicate<Path> which) throws IOException {
+        ((BucketFileSystem) FileSystem.getUnguardedFileSystem(folder.toUri())).abortUploads(folder, which);
     }
 }
