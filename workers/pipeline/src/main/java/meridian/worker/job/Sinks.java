@@ -17,6 +17,7 @@ import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
 import meridian.pipeline.WriteStamp;
 import meridian.worker.common.KafkaClients;
+import meridian.worker.patch.ClosingKafkaSink;
 import meridian.worker.storage.Folders;
 import meridian.worker.storage.Storage;
 import org.apache.flink.api.common.serialization.SerializationSchema;
@@ -130,7 +131,7 @@ public final class Sinks {
         };
     }
 
-    private KafkaSink<RowData> topic(
+    private ClosingKafkaSink<RowData> topic(
             String part, String topic, SerializationSchema<RowData> value, Optional<SerializationSchema<RowData>> key) {
         KafkaSinkBuilder<RowData> builder = KafkaSink.<RowData>builder()
                 .setRecordSerializer(new Messages(topic, key.orElse(null), value))
@@ -141,7 +142,7 @@ public final class Sinks {
                 .setProperty("register.producer.metrics", "false");
         KafkaClients.PRODUCER.forEach(builder::setProperty);
         environment.kafka().forEach(builder::setProperty);
-        return builder.build();
+        return new ClosingKafkaSink<>(builder.build());
     }
 
     /** A message has the time at which it is written. With the event time, retention would delete the results of old events at once. */

@@ -1,5 +1,6 @@
 package meridian.worker.patch;
 
+import com.mysql.cj.jdbc.AbandonedConnectionCleanupThread;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.reflect.Constructor;
@@ -34,6 +35,8 @@ public final class JobResources {
 
     static {
         if (JOB instanceof URLClassLoader loader) {
+            // MySQL's driver starts this thread when it is loaded, and never ends it.
+            AbandonedConnectionCleanupThread.uncheckedShutdown();
             Thread.ofPlatform().name("meridian-job-resources").daemon().start(() -> releaseAfter(loader));
         }
     }
