@@ -79,6 +79,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Flink's own version cannot read a user's function that is compiled for Java 25. -->
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-shaded-asm-9</artifactId>
+      <version>9.9.1-21.0</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-clients</artifactId>

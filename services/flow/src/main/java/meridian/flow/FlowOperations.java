@@ -42,10 +42,10 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 (request, body) -> deployer.deploy(
                         file(request, body.text(), body.cluster()), body, request.owner(), Set.of(), true));
         api.audited(FlowApi.PACKAGE, (request, body) -> {
-            PipelineFile file = file(request, body.text(), "");
+            PipelineFile file = PipelineFile.parse(body.text());
             request.require(
                     file.pipeline().name(), Denials.ofOwner(request.user(), "a job jar, which contains secrets,"));
-            return deployer.pack(file, body, request.owner());
+            return deployer.pack(file(request, body.text(), ""), body, request.owner());
         });
         api.audited(
                 FlowApi.PREVIEW,
@@ -72,7 +72,8 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                         change(request, name, each -> unlessStopped(each).with(Deployment.Goal.RUNNING)));
         api.audited(
                 FlowApi.REPLAY,
-                (request, body) -> change(request, body.name(), each -> each.replayed(body.fromMillis())));
+                (request, body) -> change(
+                        request, body.name(), each -> unlessPackaged(each).replayed(body.fromMillis())));
         api.audited(FlowApi.STOP, (request, name) -> change(request, name, each -> each.with(Deployment.Goal.STOPPED)));
 
         node.api().serve(new ConnectionResource(state));
@@ -151,9 +152,13 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
         if (deployment.goal() == Deployment.Goal.STOPPED) {
             throw new Refusal("The pipeline is stopped, and has no state. Start it again with `meridian flow replay`.");
         }
+        return unlessPackaged(deployment);
+    }
+
+    private static Deployment unlessPackaged(Deployment deployment) {
         Refusal.unless(
                 deployment.goal() != Deployment.Goal.PACKAGED,
-                "The pipeline is packaged, so suspend or resume its job in Flink.");
+                "The pipeline is packaged, so manage its job in Flink, or move it here with `meridian flow run --replay`.");
         return deployment;
     }
 

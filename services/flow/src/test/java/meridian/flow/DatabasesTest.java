@@ -241,4 +241,36 @@ class DatabasesTest {
                     .containsExactly("{'name':'a','age':30}", "{'name':'a','age':31}");
         }
     }
+
+    @Test
+    void lookups_match_by_bytes_and_by_further_columns_and_a_table_gets_the_bytes() throws IOException {
+        try (TestDatabase database = TestDatabase.start("postgres")) {
+            flow.topics("scans");
+            database.execute(
+                    "CREATE TABLE badges (id BYTEA PRIMARY KEY, name TEXT)",
+                    "CREATE TABLE admitted (id BYTEA PRIMARY KEY)",
+                    "INSERT INTO badges VALUES ('no', 'a'), ('hi', 'b')");
+            commands.done("flow connection set badges " + database.url());
+            commands.done("kv put staff/a {\"grade\":1}");
+            commands.done("kv put staff/b {\"grade\":2}");
+            flow.produce("scans", "{'id':'bm8='}", "{'id':'aGk='}");
+
+            flow.run("""
+                name: admitted
+                checkpoint: 1s
+                sources: {scans: {topic: scans, columns: {id: bytes}}}
+                lookups:
+                  badges: {jdbc: {connection: badges, table: badges}, columns: {id: bytes, name: string}}
+                  staff: {keys: {prefix: staff/}, columns: {grade: int, key: string}}
+                steps:
+                  timed: SELECT id, PROCTIME() AS arrived FROM scans
+                  admitted: |
+                    SELECT b.id FROM timed t JOIN badges FOR SYSTEM_TIME AS OF t.arrived b ON t.id = b.id
+                    JOIN staff FOR SYSTEM_TIME AS OF t.arrived s ON s.key = 'staff/' || name WHERE grade = 2
+                sinks: {admitted: {from: admitted, jdbc: {connection: badges, table: admitted}, key: id}}
+                """);
+
+            await(List.of("hi"), () -> database.execute("SELECT encode(id, 'escape') FROM admitted"));
+        }
+    }
 }

@@ -154,6 +154,7 @@ class ExternalClusterTest {
         awaitVisitsPerAge(4);
 
         assertThat(flow.commands.fails("flow run " + file)).contains("is packaged", "--replay");
+        assertThat(flow.commands.fails("flow replay ages --yes")).contains("is packaged");
         flow.commands.done("flow stop ages --yes");
         assertThat(flow.commands.done("user list")).doesNotContain("ages");
     }

@@ -12,6 +12,7 @@ import java.util.Set;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.base.Bytes;
+import meridian.cluster.SystemState;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
@@ -105,8 +106,9 @@ class PipelineAccessTest {
 
     /** Saves a pipeline whose newest attempt is 7. */
     private ServiceAccount deployed() {
-        FlowState state = new FlowState(cluster.node(0).state());
-        String text = "{name: t, sources: {a: {topic: a, columns: {id: int}}}, sinks: {a: {from: a, topic: b}}}";
+        FlowState state = new FlowState(new SystemState(cluster.node(0).group(), "flow"));
+        String text =
+                "{name: t, sources: {a: {topic: a, columns: {id: int}}}, sinks: {a: {from: a, keys: {prefix: b}, key: id}}}";
         state.update(txn -> {
             state.deployment("t").put(txn, new Deployment("t", "id", 1, Deployment.Goal.PACKAGED, 1, 1, -1, 0));
             state.version("t", 1)
@@ -130,21 +132,30 @@ class PipelineAccessTest {
 
     @Test
     void a_delayed_write_of_a_task_is_refused_once_the_sink_has_advanced() throws IOException {
-        String token = deployed().renew(List.of(), 7).secret();
-        WorkerApi.Position start =
-                new WorkerApi.Position(Names.of("t").stagingPrefix() + "a/0", WorkerApi.Position.START);
+        String token = deployed()
+                .renew(Permissions.ofServiceAccount(pipeline("t", "topic: a", "keys: {prefix: b}")), 7)
+                .secret();
+        WorkerApi.Position start = new WorkerApi.Position(
+                Names.delivered(new Names("t", 7).staging("a", new Output.Keys("b", "default")), 0),
+                WorkerApi.Position.START);
 
         assertThat(call(token, WorkerApi.CHECK_POSITION, start)).isEqualTo(200);
         assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "9 0")))
                 .isEqualTo(200);
 
-        assertThat(call(token, WorkerApi.WRITE_KEYS, new WorkerApi.Entries("a", start, List.of())))
+        assertThat(call(
+                        token,
+                        WorkerApi.WRITE_KEYS,
+                        new WorkerApi.Entries("a", start, List.of(new WorkerApi.Entry("1", "{}")))))
                 .isEqualTo(409);
         assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "5 0")))
                 .isEqualTo(409);
         assertThat(call(token, WorkerApi.ADVANCE, new WorkerApi.Advance(start, "9 0")))
                 .as("a repetition")
                 .isEqualTo(200);
+        assertThat(call(token, WorkerApi.CHECK_POSITION, new WorkerApi.Position(start.mark() + "x", start.value())))
+                .as("a mark of no sink")
+                .isEqualTo(409);
     }
 
     @Test

@@ -197,6 +197,17 @@ class PlanningTest {
     }
 
     @Test
+    void a_row_that_overflows_the_stack_of_a_regular_expression_becomes_a_dead_letter() throws Exception {
+        Map<String, List<List<String>>> tables = preview(
+                "SELECT name FROM events WHERE REGEXP(name, '^(a|b)*$')",
+                "{'name':'" + "ab".repeat(50_000) + "'}",
+                "{'name':'ab'}");
+
+        assertThat(tables.get("sinks.result")).containsExactly(List.of("name"), List.of("ab"));
+        assertThat(tables.get("rejects")).map(row -> row.get(2)).contains("java.lang.StackOverflowError");
+    }
+
+    @Test
     void another_state_backend_loses_the_keyed_state() {
         WorkerApi.Definition onHeap =
                 new WorkerApi.Definition(pipeline(SUM).text() + "state-backend: hashmap", List.of());
@@ -216,7 +227,8 @@ class PlanningTest {
         String join =
                 "SELECT name, age FROM (SELECT *, PROCTIME() AS arrived FROM events) e JOIN users FOR SYSTEM_TIME AS OF e.arrived u ON ";
 
-        assertThat(withLookup(join + "u.key = 'user/' || name").tables()).containsKey("users");
+        assertThat(withLookup(join + "u.key = 'user/' || name WHERE age = 3").tables())
+                .containsKey("users");
         assertThatThrownBy(() -> withLookup(join + "age = n")).hasMessageContaining("must compare its column `key`");
         assertThatThrownBy(() -> withLookup("SELECT key AS name FROM users"))
                 .hasMessageContaining("FOR SYSTEM_TIME AS OF");

@@ -84,13 +84,20 @@ final class Session implements AutoCloseable {
                         return macro;
                     }))
                     + ")";
-            if (!partial.isEmpty() && !binds(result)) {
+            if (!partial.isEmpty()
+                    && !(binds(result) && query.sessionValues.stream().allMatch(this::isCopied))) {
                 List.copyOf(partial.values()).forEach(source -> load(source, Filter.NONE));
             }
             return work.apply(result);
         } catch (SqlError e) {
             throw e.in(sql);
         }
+    }
+
+    private boolean isCopied(String column) {
+        return partial.keySet().stream()
+                .flatMap(source -> database.columns(DuckDb.identifier(source)).stream())
+                .anyMatch(each -> each.name().equalsIgnoreCase(column));
     }
 
     private boolean binds(String table) {

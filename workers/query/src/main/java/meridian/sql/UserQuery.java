@@ -50,7 +50,15 @@ final class UserQuery {
     private static final Pattern FORBIDDEN_FUNCTIONS = Pattern.compile(
             "_.*|pg_.*|json_(de)?serialize_.*|current_(setting|query)|getvariable|write_log|get_block_size|index_key|to_aggregate_state|combine.*|finalize");
 
+    /** DuckDB reads these as functions if no column has the name. */
+    private static final Set<String> SESSION_VALUES =
+            Set.of("user", "current_user", "session_user", "current_role", "current_schema", "current_catalog");
+
     final String sql;
+
+    /** These names in the query would get a value, instead of an error, if their column were missing. */
+    final Set<String> sessionValues = new HashSet<>(SESSION_VALUES);
+
     final List<TableUse> tables = new ArrayList<>();
     final List<ModelUse> models = new ArrayList<>();
 
@@ -76,6 +84,7 @@ final class UserQuery {
                     "Only one SELECT, DESCRIBE or SUMMARIZE statement is allowed; a PIVOT needs its IN list.", -1);
         }
         visit(parsed.path("statements").path(0).path("node"), Set.of());
+        sessionValues.retainAll(Filter.names(parsed));
         // All uses of a source share one copy.
         List<String> names = tables.stream().map(TableUse::name).toList();
         tables.replaceAll(use ->

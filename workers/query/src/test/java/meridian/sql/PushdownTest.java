@@ -145,6 +145,7 @@ class PushdownTest {
             strings = {
                 "select sum(n) from 'keys://s/' where _key = 'none'",
                 "select old from 'topic://u' where _offset = 1",
+                "select user from 'topic://u' where _offset = 1",
                 "select old from v",
                 "from v, 'topic://u'",
                 "from 'topic://u' where _timestamp > current_date"
@@ -153,7 +154,9 @@ class PushdownTest {
         String value = "{\"current_date\":\"1970-01-01\"}";
         node.put(
                 "topic://u",
-                record(0, "{\"old\":1}") + record(1, value) + record(2, value).replace("1970-01-01T", "9000-01-01T"));
+                record(0, "{\"old\":1,\"user\":2}")
+                        + record(1, value)
+                        + record(2, value).replace("1970-01-01T", "9000-01-01T"));
         node.views.put("v", new ViewText("from 'topic://u' where _offset = 1", Map.of(), "", false, true));
         assertThat(requests(sql)).extracting(PushdownTest::isWhole).containsExactly(false, true);
     }

@@ -60,7 +60,8 @@ public final class PipelineException extends RuntimeException {
                         causes.stream()
                                 .filter(cause -> cause instanceof PipelineException || cause instanceof SQLException),
                         causes.reversed().stream())
-                .map(Throwable::getMessage)
+                .map(cause ->
+                        cause instanceof Error && cause.getMessage() == null ? cause.toString() : cause.getMessage())
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(error.toString())

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -157,7 +158,13 @@ public final class Connectors implements AutoCloseable {
     private Target open(String name, Sink sink, Output.Staged output) throws SQLException {
         return switch (output) {
             case Output.Jdbc jdbc ->
-                TableTarget.open(launch.environment().connection(jdbc.connection()), jdbc.table(), sink.key(), node);
+                TableTarget.open(
+                        launch.environment().connection(jdbc.connection()),
+                        jdbc.table(),
+                        sink.key(),
+                        Objects.requireNonNull(launch.plan().tables().get(sink.from()))
+                                .columns(),
+                        node);
             case Output.Keys _ -> new KeyTarget(name, '/', node);
             case Output.Cache _ -> new KeyTarget(name, ':', node);
         };

@@ -7,8 +7,9 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import meridian.pipeline.Database;
 import meridian.pipeline.Input;
 import meridian.pipeline.Lookup;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the rows of a lookup join. Keys and rows are JSON objects. */
 public abstract class RowLookup implements Serializable {
     private static final int ROWS_MAX = 1000;
+    private static final int TIMEOUT_SECONDS = 30;
 
     /** The table cannot be read now. That is no fault of the row, so it fails the job. */
     public static final class Unavailable extends IOException {
@@ -42,11 +44,10 @@ public abstract class RowLookup implements Serializable {
     /** @param key the columns that the join compares for equality */
     public static RowLookup of(String name, Lookup lookup, List<String> key, WorkerApi.Environment environment) {
         if (lookup.input() instanceof Input.Jdbc table) {
-            return new InTable(name, environment, table, lookup.columns().keySet());
+            return new InTable(name, environment, table, lookup.columns());
         }
-        if (!key.equals(List.of("key"))) {
-            throw new PipelineException(
-                    "A join with " + name + " must compare its column `key`, and no other, for equality");
+        if (!key.contains("key")) {
+            throw new PipelineException("A join with " + name + " must compare its column `key` for equality");
         }
         return new InKeys(name, environment);
     }
@@ -92,14 +93,14 @@ public abstract class RowLookup implements Serializable {
     private static final class InTable extends RowLookup {
         private final String connection;
         private final String table;
-        private final String[] columns;
+        private final Map<String, String> columns;
         private transient @Nullable Database database;
 
-        InTable(String name, WorkerApi.Environment environment, Input.Jdbc input, Set<String> columns) {
+        InTable(String name, WorkerApi.Environment environment, Input.Jdbc input, Map<String, String> columns) {
             super(name, environment);
             this.connection = input.connection();
             this.table = input.table();
-            this.columns = columns.toArray(String[]::new);
+            this.columns = new LinkedHashMap<>(columns);
         }
 
         /** The server may have closed an idle connection, so a failure counts only on a new one. */
@@ -125,13 +126,15 @@ public abstract class RowLookup implements Serializable {
 
         private List<JsonNode> select(Database open, JsonNode key) throws SQLException {
             try (PreparedStatement query = open.jdbc()
-                    .prepareStatement("SELECT " + open.join(List.of(columns), "%s", ", ") + " FROM " + open.table(table)
+                    .prepareStatement("SELECT " + open.join(List.copyOf(columns.keySet()), "%s", ", ") + " FROM "
+                            + open.table(table)
                             + " WHERE " + open.join(TableTarget.columns(key), "%s = ?", " AND ") + " LIMIT "
                             + (ROWS_MAX + 1))) {
-                TableTarget.bind(query, key);
+                TableTarget.bind(query, key, columns);
+                query.setQueryTimeout(TIMEOUT_SECONDS);
                 List<JsonNode> found = new ArrayList<>();
                 for (ResultSet rows = query.executeQuery(); rows.next(); ) {
-                    found.add(TableExtractor.record(rows, List.of(columns)));
+                    found.add(TableExtractor.record(rows, List.copyOf(columns.keySet())));
                 }
                 if (found.size() > ROWS_MAX) {
                     throw new PipelineException("The key has more than " + ROWS_MAX + " rows in " + table);

@@ -6,6 +6,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,11 +26,14 @@ import meridian.worker.common.PipelineException;
  * Upserts into a table. It checks the fence between writing and committing. A worker that freezes after the check holds
  * the rows' locks, so its successor's newer values are written after its own.
  */
-record TableTarget(Database database, String table, NodeClient node) implements Target {
+record TableTarget(Database database, String table, Map<String, String> types, NodeClient node) implements Target {
     /** Data exceptions and constraint violations. */
     private static final Pattern REJECTED = Pattern.compile("2[23]...");
 
-    static TableTarget open(Connection connection, String table, List<String> key, NodeClient node)
+    private static final Pattern BINARY = Pattern.compile("(?i)bytes|(var)?binary");
+
+    static TableTarget open(
+            Connection connection, String table, List<String> key, Map<String, String> types, NodeClient node)
             throws SQLException {
         Database database = Database.open(connection);
         try {
@@ -40,7 +44,7 @@ record TableTarget(Database database, String table, NodeClient node) implements 
                 database.execute("SET idle_in_transaction_session_timeout = '30s'");
             }
             database.jdbc().setAutoCommit(false);
-            return new TableTarget(database, database.table(table), node);
+            return new TableTarget(database, database.table(table), types, node);
         } catch (SQLException | RuntimeException e) {
             database.close();
             throw e;
@@ -110,24 +114,28 @@ record TableTarget(Database database, String table, NodeClient node) implements 
     private void execute(String sql, List<JsonNode> rows) throws SQLException {
         try (PreparedStatement statement = database.jdbc().prepareStatement(sql)) {
             for (JsonNode row : rows) {
-                bind(statement, row);
+                bind(statement, row, types);
                 statement.addBatch();
             }
             statement.executeBatch();
         }
     }
 
-    /** The database converts texts to the types of its columns. */
-    static void bind(PreparedStatement statement, JsonNode row) throws SQLException {
+    /** Sets the parameters, given the pipeline's types of the columns. The database converts texts to its own types. */
+    static void bind(PreparedStatement statement, JsonNode row, Map<String, String> types) throws SQLException {
         int index = 0;
-        for (JsonNode value : row) {
+        for (String column : columns(row)) {
+            JsonNode value = row.path(column);
             statement.setObject(
                     ++index,
                     switch (value.getNodeType()) {
                         case NULL -> null;
                         case BOOLEAN -> value.booleanValue();
                         case ARRAY, OBJECT -> value.toString();
-                        default -> value.asText();
+                        default ->
+                            BINARY.matcher(types.getOrDefault(column, "")).lookingAt()
+                                    ? Base64.getDecoder().decode(value.asText())
+                                    : value.asText();
                     });
         }
     }

@@ -1,6 +1,7 @@
 package meridian.worker.job;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.pipeline.Input;
 import meridian.pipeline.Lookup;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
@@ -33,6 +35,7 @@ import org.apache.flink.table.factories.DynamicTableSourceFactory;
 import org.apache.flink.table.functions.LookupFunction;
 import org.apache.flink.table.module.Module;
 import org.apache.flink.table.types.logical.RowType;
+import org.jspecify.annotations.Nullable;
 
 /** Gives the planner the tables of {@code lookups}. Their definitions have no options, so that no error can quote a secret. */
 public record LookupTables(Map<String, DynamicTableSource> sources) implements Module, DynamicTableSourceFactory {
@@ -91,7 +94,13 @@ public record LookupTables(Map<String, DynamicTableSource> sources) implements M
                     .map(path -> parser.columnType().getFields().get(path[0]))
                     .toList());
             LookupFunction function = new Join(
-                    RowLookup.of(name, lookup, key.getFieldNames(), environment), new Rows.Json(key), parser, name);
+                    RowLookup.of(name, lookup, key.getFieldNames(), environment),
+                    new Rows.Json(key),
+                    lookup.input() instanceof Input.Keys
+                            ? new Rows.Json(parser.columnType(), key.getFieldNames())
+                            : null,
+                    parser,
+                    name);
             return lookup.cache().isZero()
                     ? LookupFunctionProvider.of(function)
                     : PartialCachingLookupProvider.of(
@@ -117,19 +126,28 @@ public record LookupTables(Map<String, DynamicTableSource> sources) implements M
     public static final class Join extends LookupFunction {
         private final RowLookup rows;
         private final Rows.Json keys;
+
+        /** The store compares only the key itself, so this selects the joined columns of a match, to be compared here. */
+        private final Rows.@Nullable Json joined;
+
         private final RecordParser parser;
         private final String name;
 
-        Join(RowLookup rows, Rows.Json keys, RecordParser parser, String name) {
+        Join(RowLookup rows, Rows.Json keys, Rows.@Nullable Json joined, RecordParser parser, String name) {
             this.rows = rows;
             this.keys = keys;
+            this.joined = joined;
             this.parser = parser;
             this.name = name;
         }
 
         @Override
         public Collection<RowData> lookup(RowData key) throws IOException {
-            return rows.find(keys.serialize(key)).stream().map(this::typed).toList();
+            byte[] wanted = keys.serialize(key);
+            return rows.find(wanted).stream()
+                    .map(this::typed)
+                    .filter(row -> joined == null || Arrays.equals(joined.serialize(row), wanted))
+                    .toList();
         }
 
         private RowData typed(byte[] json) {

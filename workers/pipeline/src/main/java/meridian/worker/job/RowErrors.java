@@ -55,7 +55,7 @@ record RowErrors(String part, String operator, RowType type) implements Catching
         if (PipelineException.causes(error).stream()
                 .anyMatch(cause -> cause instanceof RowLookup.Unavailable
                         || cause instanceof InterruptedException
-                        || cause instanceof Error)) {
+                        || (cause instanceof Error && !(cause instanceof StackOverflowError)))) {
             throw error;
         }
         return row.getRowKind() != RowKind.UPDATE_BEFORE

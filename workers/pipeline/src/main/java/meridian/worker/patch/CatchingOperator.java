@@ -3,6 +3,7 @@ package meridian.worker.patch;
 import java.io.Serializable;
 import java.lang.reflect.Field;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import meridian.server.PatchedLibrary;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.metrics.Counter;
@@ -73,13 +74,13 @@ public final class CatchingOperator extends AbstractStreamOperator<RowData>
         long before = emitted.getCount();
         try {
             inner.processElement(record);
-        } catch (Exception e) {
+        } catch (Exception | StackOverflowError e) {
             // Once it has emitted a row, the exception may be that of a later operator in the chain.
             if (emitted.getCount() > before) {
                 throw e;
             }
             factory.handler
-                    .handle(record.getValue(), e)
+                    .handle(record.getValue(), e instanceof Exception failure ? failure : new ExecutionException(e))
                     .ifPresent(row -> output.collect(factory.errors, new StreamRecord<>(row)));
         }
     }
