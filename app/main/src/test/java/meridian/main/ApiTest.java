@@ -62,6 +62,7 @@ class ApiTest {
     /** The arguments of the commands that check them before they connect. */
     private static final Map<String, String> ARGUMENTS = Map.ofEntries(
             entry("(apply|diff|(flow|scale) (check|preview|run|apply))", " HOME/file.yaml"),
+            entry("flow package", " HOME/file.yaml --to s3://xyz/x.jar"),
             entry("(?!(cache|zk|secret) ).* set", " x -f HOME/file.yaml"),
             entry("export|query", " x"),
             entry("model (show|compare|delete)", " x"),
