@@ -103,7 +103,7 @@ final class ArchitectureRules {
                     "zookeeper",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry("pipeline", List.of("base", "server")),
-            Map.entry("analysis", List.of("server", "pipeline")),
+            Map.entry("analysis", List.of("base", "server", "pipeline")),
             Map.entry(
                     "query",
                     List.of(
