@@ -37,7 +37,7 @@ record RecordWriter(Disk.Appender out, Runnable check) {
     /** Each takes half a second. */
     private static final int EMPTY_READS_MAX = 60;
 
-    /** Also writes the last messages of each partition, so that an empty range has the topic's columns. */
+    /** Writes the requested messages and the last ones of each partition, so that even an empty range has the topic's columns. */
     void writeMessages(Topics topics, String topic, QueryWorkerApi.Export export) {
         Map<Integer, Topics.Range> earlier = new HashMap<>();
         Map<Integer, Topics.Range> last = new HashMap<>();

@@ -23,7 +23,7 @@ class PartialReadsTest {
     @AutoClose
     private final Analysis node = new Analysis("");
 
-    /** Also compares the rows with those from a subquery, whose source is copied whole. */
+    /** Checks the number of rows, and that they equal those from a subquery, whose source is copied whole. */
     private void assertRows(String source, String condition, int count) {
         String sql = "select n from %s where %s order by n";
         assertThat(node.rows(sql.formatted(source, condition)))
