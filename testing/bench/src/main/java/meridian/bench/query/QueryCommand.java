@@ -208,7 +208,9 @@ public final class QueryCommand implements Callable<Integer> {
     private static void fill(KafkaProducer<String, String> producer, String topic, int messages) {
         Instant now = Instant.ofEpochMilli(Machine.clock().unixMillis());
         for (int n = 0; n < messages; n++) {
-            Instant time = now.plus(Duration.ofMinutes(n < messages - RECENT_MESSAGES ? -30 : 30));
+            // Kafka indexes only timestamps that increase, as those of a live topic do.
+            Instant time = now.plus(Duration.ofMinutes(n < messages - RECENT_MESSAGES ? -30 : 30))
+                    .plusMillis(n / 100);
             producer.send(new ProducerRecord<>(topic, 0, time.toEpochMilli(), "", "{\"n\":" + n + "}"));
         }
     }
