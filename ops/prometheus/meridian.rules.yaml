@@ -59,6 +59,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader for some spaces"
           description: "`./meridian space list` shows the spaces and the regions of their missing voters."
+      - alert: MeridianResidencyViolated
+        expr: meridian_residency_violations > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} stores content that must be in other regions"
+          description: "`./meridian region residency` shows the resources. They move only while the allowed regions have working nodes."
       - alert: MeridianLeaderChangesOften
         expr: max by (cluster) (changes(meridian_raft_term[15m])) > 3
         for: 1m

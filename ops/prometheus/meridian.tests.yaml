@@ -110,6 +110,16 @@ tests:
         eval_time: 35m
         exp_samples: [{labels: '{alertname="MeridianSpaceWithoutLeader"}', value: 1}]
 
+  - name: content stays outside its residency
+    interval: 1m
+    input_series:
+      - {series: 'meridian_residency_violations{cluster="c", instance="n1"}', values: '0x30 1x40'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 65m
+        exp_samples: [{labels: '{alertname="MeridianResidencyViolated"}', value: 1}]
+
   - name: a replica has diverged
     interval: 1m
     input_series:

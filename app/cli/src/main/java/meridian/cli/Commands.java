@@ -180,6 +180,7 @@ final class Commands implements Installation.Context {
     private List<CommandEntry> regions() {
         return List.of(
                 CommandEntry.of("list", () -> new SpaceCommand.ListRegions()),
+                CommandEntry.of("residency", () -> new ResidencyCommand()),
                 CommandEntry.of("cut", () -> new RegionCommand.Cut()),
                 CommandEntry.of("heal", () -> new RegionCommand.Heal()),
                 CommandEntry.of("stop", () -> new RegionCommand.Stop()));

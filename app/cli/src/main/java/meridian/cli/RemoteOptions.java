@@ -280,9 +280,15 @@ final class RemoteOptions implements Remote {
     public List<JsonNode> localStatuses() {
         complete();
         try {
-            return endpoints == null || namesLocalNodes()
-                    ? local().request("/status", STATUS_MAX).values().stream()
-                            .flatMap(Optional::stream)
+            if (endpoints == null || namesLocalNodes()) {
+                return statuses(STATUS_MAX).toList();
+            }
+            // No other node can answer for the named ones, so they get more time.
+            return candidates().stream().allMatch(Address::isLoopback)
+                    ? statuses(Duration.ofSeconds(TIMEOUT_SECONDS))
+                            .filter(status -> candidates()
+                                    .contains(parse(status.path("client").asText())
+                                            .connectable()))
                             .toList()
                     : List.of();
         } catch (Failure _) {
@@ -297,6 +303,10 @@ final class RemoteOptions implements Remote {
                 .map(url -> parse(url).connectable())
                 .toList()
                 .equals(candidates());
+    }
+
+    private Stream<JsonNode> statuses(Duration timeout) {
+        return local().request("/status", timeout).values().stream().flatMap(Optional::stream);
     }
 
     private List<Address> candidates() {

@@ -8,6 +8,7 @@ import { place } from "../place";
 import { bytes, count, duration, exactly, several, when } from "../text";
 import { type Effect, type Region, regionsOf, without } from "../topology";
 import { RegionImpact } from "./impact";
+import { Residencies } from "./residency";
 import { RegionMap } from "./map";
 import { RoundTrips } from "./roundtrips";
 import { Shards } from "./shards";
@@ -29,6 +30,7 @@ export function Regions() {
       <div class="grid">
         <RegionMap whole={whole} regions={regions} />
         {regions.length > 1 && <RegionImpact />}
+        {regions.length > 1 && <Residencies />}
         {spaces.length > 1 && <Spaces spaces={spaces} />}
         {spaces.map((space) => space.group.paxos && <PaxosSpace key={space.name} space={space} />)}
         {spaces.map((space) => space.shards.length > 0 && <Shards key={space.name} name={space.name} shards={space.shards} />)}

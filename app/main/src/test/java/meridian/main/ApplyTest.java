@@ -244,7 +244,14 @@ class ApplyTest {
                         .at("/properties/buckets/additionalProperties/properties")
                         .fieldNames())
                 .toIterable()
-                .containsExactly("home", "survive", "versioning", "quota-mib");
+                .containsExactly(
+                        "home",
+                        "survive",
+                        "residency",
+                        "residency-strict",
+                        "residency-exports",
+                        "versioning",
+                        "quota-mib");
     }
 
     @Test

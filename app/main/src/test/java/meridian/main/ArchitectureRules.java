@@ -205,6 +205,7 @@ final class ArchitectureRules {
                             "raft",
                             "store",
                             "command",
+                            "cluster",
                             "component",
                             "coordination")),
             Map.entry(

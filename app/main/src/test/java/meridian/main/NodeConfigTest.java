@@ -593,6 +593,7 @@ class NodeConfigTest {
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(
                                                 "/mnt/backups", "us-east-1", Optional.empty(), Optional.empty())),
+                                        Map.of(),
                                         Duration.ofHours(1),
                                         3,
                                         Duration.ofDays(7),

@@ -17,6 +17,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -114,9 +115,16 @@ final class FileDisk implements Disk {
             return List.of();
         }
         return requesting(() -> {
-            try (Stream<Path> paths = deep ? Files.walk(folder) : Files.list(folder)) {
-                return paths.filter(Files::isRegularFile).sorted().toList();
+            List<Path> found = new ArrayList<>();
+            try (Stream<Path> paths = Files.list(folder)) {
+                paths.forEach(path -> found.addAll(
+                        Files.isRegularFile(path)
+                                ? List.of(path)
+                                : deep && !Files.isSymbolicLink(path) ? files(path, true) : List.of()));
+            } catch (NoSuchFileException _) {
+                // Another thread or process has deleted it meanwhile.
             }
+            return found.stream().sorted().toList();
         });
     }
 

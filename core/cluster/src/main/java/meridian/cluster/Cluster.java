@@ -54,6 +54,7 @@ public final class Cluster implements AutoCloseable {
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> rpcNames = ConcurrentHashMap.newKeySet();
     private final Runnable unwatch;
+    private final Residencies residencies;
 
     private volatile Map<String, String> rows = Map.of();
     private Map<NodeId, ClusterMember> polled = Map.of();
@@ -77,6 +78,7 @@ public final class Cluster implements AutoCloseable {
         this.view = rpc(VIEW, _ -> detector.view(links.links()));
         links.serve(PING, (_, _) -> CompletableFuture.completedFuture(new byte[0]));
         rows = state.texts("");
+        residencies = new Residencies(this, group, ports.clock());
         Job poll = jobs.every("poll", POLL_INTERVAL, this::poll);
         Job publish = jobs.every("publish", Duration.ofSeconds(1), this::publish);
         // A new cluster sets its level as soon as it has a leader.
@@ -85,6 +87,10 @@ public final class Cluster implements AutoCloseable {
             rows = state.texts("");
             poll.trigger();
         });
+    }
+
+    public Residencies residencies() {
+        return residencies;
     }
 
     public Site self() {
@@ -254,5 +260,6 @@ public final class Cluster implements AutoCloseable {
     @Override
     public void close() {
         unwatch.run();
+        residencies.close();
     }
 }

@@ -35,6 +35,12 @@ public enum Survival {
         return regions < VoterPlacement.DOMAINS ? ZONE : REGION;
     }
 
+    /** Returns the default within a residency. A single allowed node in a larger cluster is no reason to keep one replica unasked. */
+    public static Survival defaultFor(List<Site> members, Residency residency) {
+        Survival best = defaultFor(residency.allowed(members));
+        return best == NODE && members.size() > 1 ? ZONE : best;
+    }
+
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

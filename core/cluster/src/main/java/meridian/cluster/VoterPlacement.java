@@ -12,15 +12,37 @@ import java.util.stream.Stream;
  *
  * @param copies the number of voters; 0 for as many as suit the nodes
  */
-public record VoterPlacement(String home, Survival survival, int copies) {
+public record VoterPlacement(String home, Survival survival, int copies, Residency residency) {
     public static final int DOMAINS = 3;
 
     public VoterPlacement(String home, Survival survival) {
         this(home, survival, 0);
     }
 
+    public VoterPlacement(String home, Survival survival, int copies) {
+        this(home, survival, copies, Residency.ANYWHERE);
+    }
+
+    public VoterPlacement within(Residency allowed) {
+        return new VoterPlacement(home, survival, copies, allowed);
+    }
+
     /** Describes the missing nodes; empty if the space can be placed as requested. */
     public Optional<String> lack(List<Site> sites) {
+        if (!residency.allows(home)) {
+            return Optional.of(
+                    "its home " + home + " is not in its residency: give it a home in " + residency.describe());
+        }
+        if (survival == Survival.REGION
+                && residency.restricts()
+                && residency.regions().size() < DOMAINS) {
+            return Optional.of("surviving the loss of a region requires 3 regions, but its residency allows only "
+                    + residency.describe() + ": allow more regions, or let it survive zone or none");
+        }
+        return lackAmong(residency.allowed(sites));
+    }
+
+    private Optional<String> lackAmong(List<Site> sites) {
         List<String> regions =
                 sites.stream().map(Site::region).distinct().sorted().toList();
         if (!regions.contains(home)) {
@@ -46,9 +68,10 @@ public record VoterPlacement(String home, Survival survival, int copies) {
     /**
      * The best placement that these nodes allow.
      *
-     * @param sites in order of preference
+     * @param all in order of preference
      */
-    public List<Site> voters(List<Site> sites) {
+    public List<Site> voters(List<Site> all) {
+        List<Site> sites = residency.allowed(all);
         List<Site> chosen =
                 switch (survival) {
                     case NONE -> in(home, sites).stream().limit(1).toList();
@@ -70,6 +93,9 @@ public record VoterPlacement(String home, Survival survival, int copies) {
 
     /** Whether the site can be an acceptor alongside these. */
     public boolean fits(Site site, List<Site> others) {
+        if (!residency.allows(site)) {
+            return false;
+        }
         if (survival == Survival.NODE) {
             return !others.contains(site);
         }

@@ -18,6 +18,11 @@ public interface BackupSource {
     /** Returns the kind of its items, such as {@code topic}. It is stored in backups and must never change. */
     String kind();
 
+    /** Returns the id of the resource whose residency applies to an item. */
+    default String resourceOf(String item) {
+        return kind() + "s/" + item;
+    }
+
     /**
      * Returns whether its items have positions in the other items, and so must be older than those. They are then copied and restored
      * first.
@@ -76,6 +81,11 @@ public interface BackupSource {
     interface Items {
         /** Begins an item that has the state of this moment. It is left out of the backup unless it is finished. */
         Item begin(String name);
+
+        /** Returns false if there is no destination in the item's residency. If it is begun, it is reported as failed. */
+        default boolean hasDestination(String name) {
+            return true;
+        }
 
         /** Records an item whose settings keep it out of backups. */
         void exclude(String name, String reason);

@@ -15,11 +15,15 @@ public interface Buckets {
 
     String SYSTEM_MODELS = "models/";
     String SYSTEM_BUILDS = "builds/";
+    String SYSTEM_SECRETS = "secrets/";
 
     String SYSTEM_TELEMETRY = "telemetry/";
 
     /** The folders of {@link #SYSTEM} that are backed up with the bucket. The others belong to running processes. */
-    List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS, SYSTEM_TELEMETRY);
+    List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS, SYSTEM_SECRETS, SYSTEM_TELEMETRY);
+
+    /** Returns the id of the resource whose residency applies to an object. */
+    String resourceOf(String bucket, String key);
 
     PortConfig port();
 

@@ -6,6 +6,7 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.Jobs;
+import meridian.cluster.Residencies;
 import meridian.cluster.SystemState;
 import meridian.component.api.Api;
 import meridian.net.NettyTransport;
@@ -73,6 +74,10 @@ public interface NodeContext {
     AuditTrail audit();
 
     NodeReport report();
+
+    default Residencies residencies() {
+        return cluster().residencies();
+    }
 
     default Store store() {
         return group().store();

@@ -4,11 +4,14 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Hashes;
+import meridian.cluster.Residencies;
 import meridian.server.Refusal;
 
 /** Local copies of objects for DuckDB. It evicts the least recently used one that no query has pinned. */
@@ -22,6 +25,7 @@ public final class ObjectCache {
     private final String setting;
 
     private final long bytesMax;
+    private volatile Predicate<String> allowed = _ -> true;
     private final Map<Path, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
 
@@ -38,10 +42,17 @@ public final class ObjectCache {
         private final long size;
         private int pins;
         private boolean complete;
+        private volatile String resource = "";
 
         private Entry(Path file, long size) {
             this.file = file;
             this.size = size;
+        }
+
+        /** Records the id of the resource whose content it is. */
+        public Entry of(String id) {
+            resource = id;
+            return this;
         }
 
         /** @param check is called between chunks, and throws to give up */
@@ -89,6 +100,35 @@ public final class ObjectCache {
 
     public synchronized void unpin(Entry entry) {
         entry.pins--;
+        if (!allowed.test(entry.resource)) {
+            evictForbidden();
+        }
+    }
+
+    /** From now on it deletes the copies that a residency excludes from this node, as soon as they are not pinned. */
+    public ObjectCache obeying(Residencies residencies) {
+        allowed = residencies::allowsHere;
+        residencies.onChange(this::evictForbidden);
+        return this;
+    }
+
+    private synchronized void evictForbidden() {
+        for (Entry entry : List.copyOf(entries.values())) {
+            if (entry.pins == 0 && !allowed.test(entry.resource)) {
+                disk.delete(entry.file);
+                entries.remove(entry.file);
+                bytes -= entry.size;
+            }
+        }
+    }
+
+    /** Returns the ids of the resources that it has copies of. */
+    public synchronized List<String> resources() {
+        return entries.values().stream()
+                .map(entry -> entry.resource)
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
     }
 
     /** Returns whether there was any. */

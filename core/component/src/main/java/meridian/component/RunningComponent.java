@@ -1,5 +1,6 @@
 package meridian.component;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,13 @@ public interface RunningComponent extends AutoCloseable {
      * It must not start an idle component. If it throws, the impact is reported as unknown.
      */
     default List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
+        return List.of();
+    }
+
+    /**
+     * Returns the ids of the resources of which this node stores content, including copies that it has yet to erase. It may block, and must not start an idle component.
+     */
+    default Collection<String> storedResources() {
         return List.of();
     }
 

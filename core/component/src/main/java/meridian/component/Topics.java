@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * not in use yet, and throw {@link meridian.server.Refusal} if they fail.
  */
 public interface Topics {
+    /** Returns the id under which a topic's residency is found. */
+    static String id(String topic) {
+        return "topics/" + topic;
+    }
+
     /** Returns this node's port for clients that log in, without blocking. */
     PortConfig loginPort();
 

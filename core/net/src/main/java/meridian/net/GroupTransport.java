@@ -2,9 +2,11 @@ package meridian.net;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
 
@@ -13,17 +15,26 @@ public final class GroupTransport implements Transport {
     private static final int SERVICES_PER_GROUP = 256;
 
     private final Transport links;
-    private final int group;
+    private final UnaryOperator<Service> renaming;
     private final Set<Service> served = ConcurrentHashMap.newKeySet();
 
     /** @param group from 1 on */
     public GroupTransport(Transport links, int group) {
         this.links = links;
-        this.group = group;
+        this.renaming =
+                service -> new Service(group * SERVICES_PER_GROUP + service.number(), service.name(), service.lane());
+    }
+
+    /** Creates the view of a further instance of named services, whose names get this suffix. */
+    public GroupTransport(Transport links, String suffix) {
+        this.links = links;
+        Map<Service, Service> renamed = new ConcurrentHashMap<>();
+        this.renaming = service ->
+                renamed.computeIfAbsent(service, _ -> Service.named(service.name() + suffix, service.lane()));
     }
 
     private Service own(Service service) {
-        return new Service(group * SERVICES_PER_GROUP + service.number(), service.name(), service.lane());
+        return renaming.apply(service);
     }
 
     @Override

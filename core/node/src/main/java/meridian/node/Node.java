@@ -258,6 +258,7 @@ public final class Node implements AutoCloseable {
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         survey.complete(new ImpactSurvey(context, running, this::statuses));
         add(ImpactReport.COMPONENT, survey.join());
+        add(ResidencySurvey.NAME, new ResidencySurvey(contextOf(ResidencySurvey.NAME), running));
         MemberDrain drain = new MemberDrain(cluster, running);
         Endpoints api = context.api().forRoot();
         api.local(

@@ -70,16 +70,17 @@ final class AcceptorChanges {
                 return advance(now.joint(next));
             }
         }
-        List<AcceptorId> grown = space.survival() == Survival.NODE ? grown(now, survey) : next;
+        List<AcceptorId> grown = space.survival() == Survival.NODE ? grown(space, survey) : next;
         return next.size() < grown.size() && grown.size() == VoterPlacement.DOMAINS
                 ? advance(now.joint(grown))
                 : NOTHING;
     }
 
     /** Adds acceptors to a space from the time when the cluster had fewer than three nodes. */
-    private List<AcceptorId> grown(Configuration now, SpaceHealth survey) {
+    private List<AcceptorId> grown(Space space, SpaceHealth survey) {
+        Configuration now = space.paxos().orElseThrow();
         List<NodeId> having = now.acceptors().stream().map(AcceptorId::node).toList();
-        List<Site> sites = changes.first().stayingSites(survey.catalogue());
+        List<Site> sites = space.residency(KeyRange.ALL).allowed(changes.first().stayingSites(survey.catalogue()));
         List<Site> existing =
                 sites.stream().filter(site -> having.contains(site.node())).toList();
         Stream<AcceptorId> added = Placement.spread(existing, sites, sites.size()).stream()
@@ -106,8 +107,9 @@ final class AcceptorChanges {
                 .filter(site ->
                         now.acceptors().stream().anyMatch(each -> each.node().equals(site.node())))
                 .toList();
-        VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
+        VoterPlacement placement = space.placement(space.home());
         Stream<NodeId> candidates = !lost
+                        && placement.residency().allows(survey.catalogue().region(acceptor.node()))
                         && changes.first().nodes().contains(acceptor.node())
                         && !changes.first().draining().get().contains(acceptor.node())
                 ? Stream.of(acceptor.node()).filter(_ -> !survey.responses(number, acceptor))

@@ -111,7 +111,7 @@ record Balancer(Placer placer, SpaceHealth health, ShardLoads loads, SpacesConfi
         Set<NodeId> voters = new TreeSet<>(group.voters());
         boolean allowed = voters.remove(from)
                 && voters.add(to)
-                && placer.keeps(catalogue.spaceOf(group).placement(group.home()), voters);
+                && placer.keeps(catalogue.spaceOf(group).placement(group), voters);
         return allowed ? Optional.of(group.withVoters(voters)) : Optional.empty();
     }
 

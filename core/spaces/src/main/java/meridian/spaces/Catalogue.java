@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -69,9 +70,11 @@ record Catalogue(
 
     /** The groups that only some nodes have. */
     List<Group> assigned() {
-        return groups.values().stream()
-                .filter(group -> group.number() != group.space())
-                .toList();
+        return groups.values().stream().filter(this::isAssigned).toList();
+    }
+
+    boolean isAssigned(Group group) {
+        return group.number() != group.space() || !spaceOf(group).isEverywhere();
     }
 
     /** Whether it has started, and takes part in no split, merge or move. */
@@ -98,7 +101,7 @@ record Catalogue(
         Map<NodeId, Integer> replicas = new HashMap<>();
         for (Group group : groups.values()) {
             if (!group.isRetiring()) {
-                (group.number() == group.space() ? everywhere : group.voters())
+                (isAssigned(group) ? group.voters() : everywhere)
                         .forEach(node -> replicas.merge(node, 1, Integer::sum));
             }
         }
@@ -253,7 +256,19 @@ record Catalogue(
     }
 
     Catalogue withVoters(int number, Set<NodeId> nodes) {
-        return with(group(number).orElseThrow().withVoters(nodes));
+        Group group = group(number).orElseThrow();
+        return with(group.withVoters(spaceOf(group), nodes));
+    }
+
+    /** Replaces a space's restrictions. If it has been on every node, those that do not vote begin to leave its group. */
+    Catalogue restricting(Space space, List<Restriction> restrictions) {
+        Space next = space.with(space.replication().with(restrictions));
+        if (space.isEverywhere() == next.isEverywhere()) {
+            return with(next);
+        }
+        Group group = group(space.number()).orElseThrow();
+        Set<NodeId> all = sites.stream().map(Site::node).collect(Collectors.toSet());
+        return with(next).with(group.with(new Group.Assignment(all)).withVoters(group.voters()));
     }
 
     /** Returns all rows as one value, for a backup. */

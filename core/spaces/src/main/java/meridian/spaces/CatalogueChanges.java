@@ -10,11 +10,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -39,10 +41,15 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> received) {
+        return create(request, Residency.ANYWHERE, received);
+    }
+
+    CompletableFuture<Reply<Boolean>> create(
+            CreateSpaceRequest request, Residency residency, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {
                     Space space = withReadLeases(
-                            space(request, new SpaceHealth(catalogue, received)), request.getReadLeases());
+                            space(request, residency, new SpaceHealth(catalogue, received)), request.getReadLeases());
                     if (!space.isEverywhere()) {
                         Catalogue next = catalogue.with(space);
                         for (KeyRange range : ranges(request)) {
@@ -122,6 +129,11 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                     Group parent = shardOf(name, key, catalogue);
                     checkSplitKey(key);
                     require(!parent.range().start().equals(key), "a shard already starts at this key");
+                    require(
+                            pinned
+                                    || catalogue.spaceOf(parent).restrictions().stream()
+                                            .noneMatch(each -> each.protects(key)),
+                            "the space has a residency, and all regions store the split keys: name the key to split at");
                     splitObstacle(parent, new SpaceHealth(catalogue, received))
                             .ifPresent(reason -> require(false, reason));
                     return catalogue.splitting(parent, key, pinned, Group.founders(first.members(), parent.voters()));
@@ -160,16 +172,21 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         return new Replication(copies, request.getSharded(), false, false);
     }
 
-    private Space space(CreateSpaceRequest request, SpaceHealth survey) {
+    private Space space(CreateSpaceRequest request, Residency residency, SpaceHealth survey) {
         Catalogue catalogue = survey.catalogue();
         check(request, catalogue);
         String home = request.getHome().isEmpty()
                 ? catalogue.region(first.raft().self().node())
                 : request.getHome();
         Survival goal = Survival.parse(request.getSurvive());
-        VoterPlacement placement =
-                new VoterPlacement(home, goal == Survival.NODE && request.getCopies() == 1 ? Survival.NONE : goal);
-        Replication replication = replication(request, placement.survival());
+        VoterPlacement placement = new VoterPlacement(
+                        home, goal == Survival.NODE && request.getCopies() == 1 ? Survival.NONE : goal)
+                .within(residency);
+        Replication replication = replication(request, placement.survival())
+                .with(
+                        residency.restricts()
+                                ? List.of(SpaceResidency.restriction(request.getName(), residency))
+                                : List.of());
         List<NodeId> voters = voters(placement, survey);
         List<Member> founders = founders(voters);
         return new Space(
@@ -234,13 +251,16 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     /** Places a space from a backup in this cluster. If its regions or zones are missing, it uses the available ones. */
-    private Space restored(Space old, List<Site> sites, SpaceHealth survey) {
+    private Space restored(Space old, List<Site> all, SpaceHealth survey) {
+        Residency residency = old.residency(KeyRange.ALL);
+        List<Site> sites = residency.allowed(all);
+        require(!sites.isEmpty(), "a space needs a node in " + residency.describe());
         String home = sites.stream().anyMatch(each -> each.region().equals(old.home()))
                 ? old.home()
                 : sites.getFirst().region();
         Survival survival =
                 new VoterPlacement(home, old.survival()).lack(sites).isEmpty() ? old.survival() : Survival.NODE;
-        List<NodeId> voters = voters(new VoterPlacement(home, survival), survey);
+        List<NodeId> voters = voters(new VoterPlacement(home, survival).within(residency), survey);
         List<Member> founders = founders(voters);
         return new Space(
                 old.number(),
@@ -255,7 +275,11 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 old.isEverywhere() || old.placement(home).lack(sites).isEmpty()
                         ? old.replication()
                         : new Replication(
-                                VoterPlacement.DOMAINS, old.replication().sharded(), false, old.hasReadLeases()));
+                                VoterPlacement.DOMAINS,
+                                old.replication().sharded(),
+                                false,
+                                old.hasReadLeases(),
+                                old.restrictions()));
     }
 
     /** Returns the first configuration of a Paxos space, with one acceptor in each failure domain. */
@@ -365,8 +389,9 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         Space space = catalogue.spaceOf(group);
         // With a voter there the leader can move, even while another region is down.
         if (space.survival() != Survival.REGION
+                || !space.residency(group.range()).allows(region)
                 || group.voters().stream().map(catalogue::region).noneMatch(region::equals)) {
-            var _ = voters(space.placement(region), survey);
+            var _ = voters(space.placement(group.withHome(region)), survey);
         }
         return space.isEverywhere()
                 ? catalogue.withVoters(group.number(), Set.of())
@@ -405,6 +430,10 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                     return catalogue.with(withReadLeases(find(name, catalogue), enabled));
                 },
                 ATTEMPTS_MAX);
+    }
+
+    CompletableFuture<Reply<Boolean>> change(String name, BiFunction<Catalogue, Space, Catalogue> change) {
+        return change(catalogue -> change.apply(catalogue, find(name, catalogue)), ATTEMPTS_MAX);
     }
 
     private Space withReadLeases(Space space, boolean enabled) {

@@ -110,11 +110,12 @@ record Group(
         return new Group(number, space, range, home, pinned, parents, children, founders, next);
     }
 
+    /** A former voter of a space that is everywhere keeps its replica. */
+    Group withVoters(Space of, Set<NodeId> voters) {
+        return of.isEverywhere() ? with(new Assignment(voters)) : withVoters(voters);
+    }
+
     Group withVoters(Set<NodeId> voters) {
-        if (number == space) {
-            // A former voter of a space that is everywhere keeps its replica.
-            return with(new Assignment(voters));
-        }
         Set<NodeId> leaving = new TreeSet<>(nodes.all());
         leaving.removeAll(voters);
         return with(new Assignment(voters, leaving, nodes.leader.filter(voters::contains)));

@@ -221,8 +221,8 @@ final class GroupHost {
         }
         reportedAt = context.ticker().nanos();
         context.reports()
-                .publish(replicas.reported(progress(
-                        number -> number != 0 && catalogue.space(number).isEmpty())));
+                .publish(replicas.reported(progress(number -> number != 0
+                        && catalogue.space(number).filter(Space::isEverywhere).isEmpty())));
         Map<NodeId, NodeState> received = context.reports().received();
         if (!received.equals(routedBy)) {
             routedBy = received;
@@ -295,6 +295,7 @@ final class GroupHost {
         private final Replicas.Opening opening;
         private @Nullable Reconciliation open;
         private @Nullable CompletableFuture<?> closing;
+        private boolean offered;
 
         Hosted(Space space, Group group, List<StoreMachine> parents) {
             this.space = space;
@@ -346,16 +347,27 @@ final class GroupHost {
             }
             open.step(catalogue);
             if (group.knowsUsers(space)) {
-                if (space.isEverywhere()) {
+                if (catalogue.space(space.number()).filter(Space::isEverywhere).isPresent()) {
                     stores.offer(space, first, group::store);
+                    offered = true;
+                } else {
+                    // A space that gets a residency is served through the router from then on.
+                    withdraw();
                 }
                 ready.put(number, group);
             }
         }
 
+        private void withdraw() {
+            if (offered) {
+                stores.withdraw(served -> served == number);
+                offered = false;
+            }
+        }
+
         CompletableFuture<?> close(boolean delete) {
             if (closing == null) {
-                stores.withdraw(served -> served == number);
+                withdraw();
                 ready.remove(number);
                 errors.remove(number);
                 closing = opening.result()

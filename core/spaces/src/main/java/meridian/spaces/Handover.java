@@ -22,7 +22,7 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
         boolean canMoveVote = status.spareVoters() >= 0
                 && (space.paxos().isPresent()
                         ? isReplaceable()
-                        : space.survival() == Survival.NODE
+                        : (space.survival() == Survival.NODE && !staying.isEmpty())
                                 || placement().lack(staying).isEmpty());
         if (!canMoveVote && !status.changesAcceptors()) {
             throw new Refusal("Space " + space.name() + " would have no majority without " + member

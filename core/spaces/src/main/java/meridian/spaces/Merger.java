@@ -93,6 +93,9 @@ final class Merger {
         return pair.lower.space() == pair.upper.space()
                 && pair.lower.range().end().equals(pair.upper.range().start())
                 && !pair.upper.pinned()
+                && !health.catalogue()
+                        .spaceOf(pair.upper)
+                        .isBound(pair.upper.range().start())
                 && pair.lower.home().equals(pair.upper.home())
                 && bytes(pair.lower, health) + bytes(pair.upper, health) <= bytesMax();
     }

@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import meridian.access.Access;
 import meridian.base.Bytes;
+import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.base.Verdict;
@@ -58,6 +59,9 @@ final class PaxosSpace implements OpenSpace, Registers {
     private final Store store;
     private final Supplier<Access> access;
     private volatile boolean hasQuorum = true;
+    private final Disk disk;
+    private final Path usedMarker;
+    private boolean removed;
     private CompletableFuture<?> catchingUp = DONE;
     private CompletableFuture<?> probe = DONE;
 
@@ -66,6 +70,8 @@ final class PaxosSpace implements OpenSpace, Registers {
         this.first = first;
         this.config = config;
         Path folder = SpaceFolder.of(node, space.number());
+        this.disk = node.environment().disk();
+        this.usedMarker = folder.resolve(SpaceFolder.ACCEPTOR);
         Consumer<Throwable> fatal = cause -> node.fail("space " + space.name(), cause);
         incarnation = SpaceFolder.incarnation(
                 space,
@@ -212,6 +218,14 @@ final class PaxosSpace implements OpenSpace, Registers {
             thread.learn(known);
             if (self(known).isEmpty()) {
                 acceptor.retire(known.epoch());
+                removed = !catalogue
+                                .space(space.number())
+                                .orElseThrow()
+                                .residency(KeyRange.ALL)
+                                .allows(catalogue.region(first.self()))
+                        && disk.exists(usedMarker);
+            } else if (!disk.exists(usedMarker)) {
+                disk.replace(usedMarker, new byte[0]);
             }
         });
         if (catchingUp.isDone()
@@ -237,6 +251,12 @@ final class PaxosSpace implements OpenSpace, Registers {
     @Override
     public CompletableFuture<?> reconcile(Catalogue catalogue, long term) {
         return changes.step(catalogue);
+    }
+
+    /** The files of a former acceptor still have its deleted keys, so outside the residency the whole folder is deleted. */
+    @Override
+    public boolean isRemoved() {
+        return removed;
     }
 
     /** Writes the rows of a backup. */

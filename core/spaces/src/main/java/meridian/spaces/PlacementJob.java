@@ -68,8 +68,13 @@ final class PlacementJob {
 
     private CompletableFuture<?> splitNext(SpaceHealth health) {
         attempted.values().removeIf(time -> context.ticker().since(time).compareTo(SPLIT_RETRY) > 0);
-        Predicate<Group> isPossible =
-                group -> changes.splitObstacle(group, health).isEmpty();
+        Optional<CompletableFuture<Reply<Boolean>>> atBound = splitAtRestriction(health);
+        if (atBound.isPresent()) {
+            return atBound.get();
+        }
+        Predicate<Group> isPossible = group -> changes.splitObstacle(group, health)
+                        .isEmpty()
+                && !health.catalogue().spaceOf(group).residency(group.range()).restricts();
         Optional<Group> large = planner.oversized(health).stream()
                 .filter(group -> !attempted.containsKey(group.number()))
                 .filter(isPossible)
@@ -93,6 +98,22 @@ final class PlacementJob {
                 .filter(isPossible)
                 .map(group -> splitByLoad(group, health))
                 .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Begins to separate restricted keys from the others in their shard, if there is such a shard. */
+    private Optional<CompletableFuture<Reply<Boolean>>> splitAtRestriction(SpaceHealth health) {
+        for (Space space : health.catalogue().spaces()) {
+            for (Bytes key :
+                    space.restrictions().stream().flatMap(Restriction::bounds).toList()) {
+                if (health.catalogue().groupsOf(space).stream()
+                        .anyMatch(group -> group.range().contains(key)
+                                && !group.range().start().equals(key)
+                                && changes.splitObstacle(group, health).isEmpty())) {
+                    return Optional.of(changes.split(space.name(), key, false, health.received()));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private CompletableFuture<?> splitByLoad(Group group, SpaceHealth health) {

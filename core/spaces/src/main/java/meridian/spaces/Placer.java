@@ -69,7 +69,7 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
             Set<NodeId> before = group.voters();
             long bytes = health.size(group.number()).orElse(0);
             Set<NodeId> after = voters(
-                    space.placement(group.home()),
+                    space.placement(group),
                     before,
                     voting,
                     node -> health.disk(node).hasRoomFor(bytes),
@@ -77,11 +77,12 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
             List<NodeId> copies = after.stream()
                     .filter(node -> !space.isEverywhere() && !before.contains(node) && !voting.contains(node))
                     .toList();
-            if (!after.equals(before) && Collections.disjoint(receiving, copies)) {
+            // Without an allowed node the group stays as it is.
+            if (!after.isEmpty() && !after.equals(before) && Collections.disjoint(receiving, copies)) {
                 receiving.addAll(copies);
                 before.forEach(node -> votes.merge(node, -1, Integer::sum));
                 after.forEach(node -> votes.merge(node, 1, Integer::sum));
-                changed.add(group.withVoters(after));
+                changed.add(group.withVoters(space, after));
             }
         }
         return catalogue.with(changed);
@@ -112,7 +113,7 @@ record Placer(List<Site> sites, Set<NodeId> alive, Set<NodeId> lost, BiFunction<
             Set<NodeId> voting,
             Predicate<NodeId> hasRoom,
             ToIntFunction<NodeId> votes) {
-        List<Site> candidates = sites.stream()
+        List<Site> candidates = placement.residency().allowed(sites).stream()
                 .filter(site -> voting.contains(site.node()) || alive.contains(site.node()))
                 .map(site -> new Candidate(
                         site,

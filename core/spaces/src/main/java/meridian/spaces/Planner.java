@@ -53,6 +53,7 @@ final class Planner {
                     ? catalogue.with(checkQuota(space, health))
                     : catalogue;
         }
+        catalogue = withAllowedHomes(catalogue);
         Set<Integer> examined = nextExamined(catalogue);
         catalogue = placer.place(health.with(catalogue), voting, examined);
         for (Merger.Pair pair : merger.pairs(health.with(catalogue))) {
@@ -62,6 +63,16 @@ final class Planner {
         }
         Balancer balancer = new Balancer(placer, health, loads, config);
         return balancer.spreadLeaders(balancer.spreadReplicas(catalogue, voting, examined), examined);
+    }
+
+    private static Catalogue withAllowedHomes(Catalogue catalogue) {
+        return catalogue.with(catalogue.spaces().stream()
+                .filter(space -> !space.restrictions().isEmpty() && !space.isEverywhere())
+                .flatMap(space -> catalogue.groupsOf(space).stream()
+                        .filter(group -> !space.residency(group.range()).allows(group.home()))
+                        .map(group ->
+                                group.withHome(space.residency(group.range()).home(space.home()))))
+                .toList());
     }
 
     private Set<Integer> nextExamined(Catalogue catalogue) {
@@ -130,7 +141,8 @@ final class Planner {
                 .toList();
         boolean full = sizes.stream().mapToLong(size -> size.orElse(0)).sum() >= space.quotaBytes()
                 || (space.replication().full() && sizes.stream().anyMatch(OptionalLong::isEmpty));
-        return space.with(new Replication(space.replication().copies(), true, full, space.hasReadLeases()));
+        return space.with(
+                new Replication(space.replication().copies(), true, full, space.hasReadLeases(), space.restrictions()));
     }
 
     /** Returns the shards that should be split, the largest first. */

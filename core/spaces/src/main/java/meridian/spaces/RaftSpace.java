@@ -33,6 +33,7 @@ final class RaftSpace implements OpenSpace {
     private volatile boolean assigned;
     private volatile boolean removed;
     private volatile boolean stopped;
+    private volatile boolean reopening;
 
     /** @param replica empty for the system group, which the node opens and closes */
     RaftSpace(int number, Optional<Replica> replica, GroupContext context) {
@@ -139,7 +140,12 @@ final class RaftSpace implements OpenSpace {
 
     @Override
     public boolean isStopped() {
-        return stopped;
+        return stopped || reopening;
+    }
+
+    /** Makes its host close it and open it again. */
+    void reopen() {
+        reopening = true;
     }
 
     @Override

@@ -74,7 +74,11 @@ final class RatisReplica implements Replica {
                     raft, links, machine, ports.clock(), ports.ticker(), ports.disk(), (what, cause) -> {
                         if (cause instanceof Replicator.Removed) {
                             removed = true;
-                        } else if (cause instanceof Replicator.Stopped && !space.isEverywhere()) {
+                        } else if (cause instanceof Replicator.Stopped
+                                && !first.catalogue()
+                                        .space(space.number())
+                                        .orElse(space)
+                                        .isEverywhere()) {
                             stopped = true;
                         } else {
                             node.fail("space " + space.name() + ": " + what, cause);

@@ -2,6 +2,7 @@ package meridian.spaces;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,8 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.access.Access;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.base.Memo;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
@@ -64,6 +67,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final SystemGroup first;
     final GroupHost host;
     private final NewShards newShards;
+    private final SpaceResidency residency;
+    private volatile String restoreError = "";
     private final SpaceVerifier verifier;
     private final Checkpoints checkpoints;
     private final CatalogueChanges changes;
@@ -104,6 +109,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         this.changes = context.changes();
         this.verifier = new SpaceVerifier(node, host, context);
         this.checkpoints = new Checkpoints(node, host);
+        this.residency = new SpaceResidency(node, context, host);
     }
 
     private CompletableFuture<Outcome<byte[]>> forward(NodeId to, byte[] request, Duration timeout) {
@@ -115,7 +121,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     void start(Metrics metrics) throws InterruptedException {
         first.control().afterAccessChanges(this::spreadAccess);
-        new SpaceResource(this, first, changes.config(), node).register();
+        new SpaceResource(this, first, changes.config(), residency, node).register();
         metrics.observe(this::overview)
                 .gauge(
                         "meridian.spaces",
@@ -179,6 +185,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         node.links()
                 .serve(FORWARD, (_, request) -> context.router().forwarding().serve(request));
         thread.start();
+        residency.start();
         node.jobs().onLeader("place", Duration.ofSeconds(1), _ -> place());
     }
 
@@ -193,7 +200,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
                     Optional<Catalogue> backup = SpaceBackup.pending(first.catalogue(), node);
                     hasBackup = backup.isPresent();
                     restoring = hasBackup
-                            ? census.take().thenCompose(received -> changes.restore(backup.get(), received))
+                            ? census.take()
+                                    .thenCompose(received -> changes.restore(backup.get(), received))
+                                    .thenAccept(reply -> restoreError = reply instanceof Reply.NotApplied<?> refused
+                                            ? ": " + refused.message()
+                                            : "")
                             : Tasks.run(() -> SpaceBackup.discardUnused(first, node), context.executor());
                 }
                 var _ = wake.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
@@ -273,7 +284,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 .thenCompose(current -> current instanceof Reply.Done<Boolean>
                         ? Tasks.run(() -> awaitRelease(request.getName()), context.executor())
                                 .thenCompose(_ -> census.take())
-                                .thenCompose(received -> changes.create(request, received))
+                                .thenCompose(received -> changes.create(
+                                        request, node.residencies().of(SpaceKind.KIND.id(request.getName())), received))
                         : CompletableFuture.completedFuture(current));
     }
 
@@ -318,6 +330,35 @@ final class RunningSpaces implements Spaces, RunningComponent {
     @Override
     public CompletableFuture<Reply<Boolean>> split(String name, Bytes key) {
         return placement.split(name, key);
+    }
+
+    @Override
+    public List<Restriction> restrictions(String name) {
+        return first.catalogue().space(name).map(Space::restrictions).orElse(List.of());
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> restrict(String name, Restriction restriction) {
+        return changes.change(
+                name,
+                (catalogue, space) -> catalogue.restricting(
+                        space,
+                        Stream.concat(
+                                        space.restrictions().stream()
+                                                .filter(each -> !each.range().equals(restriction.range())),
+                                        Stream.of(restriction))
+                                .filter(each -> !each.regions().isEmpty())
+                                .toList()));
+    }
+
+    @Override
+    public Optional<String> pendingRestriction(String name, Restriction restriction) {
+        return residency.pending(name, restriction);
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return residency.stored();
     }
 
     private Optional<Replicator.Status> group(Space space) {
@@ -397,7 +438,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
     public Optional<ComponentStatus> status() {
         SpacesStatus overview = overview();
         ComponentStatus status = verifier.describe(overview.status()
-                .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
+                .or(() -> Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING + restoreError))
                         .filter(_ -> isRestoring()))
                 .orElse(new ComponentStatus(ComponentStatus.State.READY, DEFAULT)));
         for (Problem problem :
@@ -443,7 +484,9 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public List<ResourceImpact> regionImpact() throws InterruptedException, ExecutionException {
-        return survey().get().spaces().stream().map(SpaceImpact::of).toList();
+        return survey().get().spaces().stream()
+                .flatMap(space -> SpaceImpact.of(space, restrictions(space.name())))
+                .toList();
     }
 
     private List<Handover> handovers(NodeId member) throws InterruptedException, ExecutionException {
@@ -453,8 +496,21 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 .toList();
         return survey().get().spaces().stream()
                 .flatMap(status -> catalogue.space(status.name()).stream()
-                        .flatMap(space -> status.groups().stream()
-                                .map(group -> new Handover(member, first.nodes(), staying, space, group))))
+                        .flatMap(space -> status.shards().isEmpty()
+                                ? Stream.of(new Handover(
+                                        member,
+                                        first.nodes(),
+                                        space.residency(KeyRange.ALL).allowed(staying),
+                                        space,
+                                        status.group()))
+                                : status.shards().stream()
+                                        .map(shard -> new Handover(
+                                                member,
+                                                first.nodes(),
+                                                space.residency(KeyRange.single(shard.start()))
+                                                        .allowed(staying),
+                                                space,
+                                                shard.group()))))
                 .toList();
     }
 

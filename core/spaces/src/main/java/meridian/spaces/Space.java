@@ -4,6 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.cluster.Residency;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.paxos.Configuration;
@@ -37,8 +40,27 @@ record Space(
         return KIND_PREFIX + name;
     }
 
+    /** Every node opens a Paxos space, but only its acceptors store keys. */
     boolean isEverywhere() {
-        return replication.copies() == 0;
+        return replication.copies() == 0 && (restrictions().isEmpty() || paxos.isPresent());
+    }
+
+    List<Restriction> restrictions() {
+        return replication.restrictions();
+    }
+
+    /** Returns the residency that applies to all of these keys. */
+    Residency residency(KeyRange keys) {
+        return restrictions().stream()
+                .filter(each -> each.covers(keys))
+                .findFirst()
+                .map(Restriction::residency)
+                .orElse(Residency.ANYWHERE);
+    }
+
+    /** Returns whether a shard must begin at this key. */
+    boolean isBound(Bytes key) {
+        return restrictions().stream().flatMap(Restriction::bounds).anyMatch(key::equals);
     }
 
     boolean isInternal() {
@@ -46,7 +68,15 @@ record Space(
     }
 
     VoterPlacement placement(String region) {
-        return new VoterPlacement(region, survival, replication.copies());
+        return new VoterPlacement(region, survival, replication.copies(), residency(KeyRange.ALL));
+    }
+
+    VoterPlacement placement(Group group) {
+        return placement(group.home()).within(residency(group.range()));
+    }
+
+    Space with(Survival goal) {
+        return new Space(number, name, home, goal, port, quotaBytes, accessRevision, founders, paxos, replication);
     }
 
     Space withHome(String region) {
@@ -93,7 +123,8 @@ record Space(
         out.varint(replication.copies())
                 .bool(replication.sharded())
                 .bool(replication.full())
-                .bool(replication.readLeases());
+                .bool(replication.readLeases())
+                .list(restrictions(), each -> each.write(out));
     }
 
     static Space read(ByteReader in) {
@@ -107,6 +138,11 @@ record Space(
                 in.varint(),
                 in.list(() -> Member.read(in)),
                 in.list(() -> PaxosCodec.configuration(in)).stream().findFirst(),
-                new Replication(in.number(), in.bool(), in.bool(), in.bool()));
+                new Replication(
+                        in.number(),
+                        in.bool(),
+                        in.bool(),
+                        in.bool(),
+                        in.hasMore() ? in.list(() -> Restriction.read(in)) : List.of()));
     }
 }

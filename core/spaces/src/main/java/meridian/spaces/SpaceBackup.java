@@ -212,7 +212,13 @@ public final class SpaceBackup {
                 }
             }
         }
-        skipped.forEach(name -> disk.create(resolve(folder, name)).close());
+        if (disk.exists(folder.resolve(CATALOGUE))) {
+            Catalogue catalogue = catalogue(folder.resolve(CATALOGUE), disk);
+            catalogue.assigned().stream()
+                    .map(group -> folder.resolve(name(catalogue.spaceOf(group), group.number())))
+                    .filter(file -> !disk.exists(file))
+                    .forEach(file -> disk.create(file).close());
+        }
         return skipped.isEmpty();
     }
 

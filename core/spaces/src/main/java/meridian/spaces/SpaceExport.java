@@ -74,24 +74,30 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
         Catalogue backup = new Catalogue(all.home(), all.lastNumber(), List.of());
         Map<Space, BackupSource.Item> spaces = new LinkedHashMap<>();
         for (Space space : all.ofClients()) {
-            backup = backup.with(space);
             BackupSource.Item item = items.begin(space.name());
-            item.write(entry(space));
-            spaces.put(space, item);
+            if (items.hasDestination(space.name())) {
+                // The restore of a cluster would put the keys of a Paxos space on all nodes, so a restricted one is
+                // restored like a single item.
+                backup = isRestricted(space) && space.paxos().isPresent() ? backup : backup.with(space);
+                item.write(entry(space));
+                spaces.put(space, item);
+            }
         }
         BackupSource.Item system = items.begin(Spaces.DEFAULT);
         system.writeEmpty();
         Cut cut = checkpoints.during(export -> {
             Cut taken = cut(
                     export,
-                    all.ofClients().stream()
+                    spaces.keySet().stream()
                             .filter(space -> space.paxos().isEmpty())
                             .toList(),
                     failed);
             items.upload(
                     Stream.concat(
                                     taken.system.stream(),
-                                    taken.groups.values().stream().flatMap(List::stream))
+                                    taken.groups.entrySet().stream()
+                                            .filter(each -> !isRestricted(all.spaceOf(each.getKey())))
+                                            .flatMap(each -> each.getValue().stream()))
                             .filter(file -> !file.identity().isEmpty() && file.bytes() >= UPLOAD_BYTES_MIN)
                             .toList(),
                     checkpoints::release);
@@ -110,6 +116,14 @@ record SpaceExport(GroupContext context, GroupHost host, Checkpoints checkpoints
         spaces.forEach((space, item) ->
                 item.finish(space.paxos().isPresent() ? "Paxos, key by key" : "revision " + cut.revision));
         system.finish("with users, roles and the components' definitions");
+    }
+
+    private boolean isRestricted(Space space) {
+        boolean restricted = node.residencies().of(Spaces.id(space.name())).restricts();
+        if (restricted && space.restrictions().isEmpty()) {
+            throw new IllegalStateException("the residency of space " + space.name() + " is changing");
+        }
+        return restricted;
     }
 
     private static byte[] entry(Space space) {

@@ -13,6 +13,12 @@ import meridian.component.NodeContext;
 final class SpaceFolder {
     private static final String INCARNATION = "incarnation";
 
+    /** This file marks the folder of a Paxos space on a node that is or was an acceptor. */
+    static final String ACCEPTOR = "was-acceptor";
+
+    /** This file marks a shard whose files have no keys of other shards left. */
+    static final String REWRITTEN = "rewritten";
+
     private SpaceFolder() {}
 
     static Path of(NodeContext node, int number) {

@@ -1,5 +1,9 @@
 package meridian.spaces;
 
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.KeyRange;
 import meridian.component.Impact;
 import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
@@ -14,6 +18,26 @@ final class SpaceImpact {
                 "space " + name,
                 user -> Spaces.isVisible(name, user),
                 failure -> Impact.worst(space.groups().stream().map(group -> of(group, failure))));
+    }
+
+    /** The shards with the rows of another resource are listed as {@code rows of ID}, since only that resource depends on them. */
+    static Stream<ResourceImpact> of(SpaceStatus space, List<Restriction> restrictions) {
+        ResourceImpact whole = of(space);
+        if (restrictions.stream().allMatch(each -> each.covers(KeyRange.ALL))) {
+            return Stream.of(whole);
+        }
+        return space.shards().stream()
+                .collect(Collectors.groupingBy(shard -> restrictions.stream()
+                        .filter(each -> each.range().contains(shard.start()))
+                        .map(each -> "rows of " + each.resource())
+                        .findFirst()
+                        .orElse(whole.name())))
+                .entrySet()
+                .stream()
+                .map(each -> new ResourceImpact(
+                        each.getKey(),
+                        whole.visibleTo(),
+                        failure -> Impact.worst(each.getValue().stream().map(shard -> of(shard.group(), failure)))));
     }
 
     private static Impact of(GroupStatus group, RegionFailure failure) {

@@ -15,6 +15,7 @@ import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
+import meridian.store.Outbox;
 import org.jspecify.annotations.Nullable;
 
 /** Spaces as resources of the administration API. */
@@ -93,6 +94,11 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     protected Spec read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
         Protocol kind = fields.value(
@@ -154,6 +160,11 @@ public final class SpaceKind extends ResourceKind<SpaceKind.Spec, SpaceStatus> {
     @Override
     public Set<String> creationKeys() {
         return Set.of("split-at");
+    }
+
+    @Override
+    public List<String> residencyParts(String name) {
+        return List.of("topics/" + Outbox.unsentTopic(name));
     }
 
     @Override

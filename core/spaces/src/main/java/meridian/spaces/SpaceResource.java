@@ -28,7 +28,7 @@ import meridian.server.Refusal;
 import meridian.store.Reply;
 
 /** Serves {@link SpaceKind}. Users see the spaces in which they have a grant, and only root changes them. */
-record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, NodeContext node)
+record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, SpaceResidency residency, NodeContext node)
         implements Resource<SpaceKind.Spec, SpaceStatus> {
     private static final Duration READY_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(2);
@@ -183,8 +183,22 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
     @Override
     public void check(Request request, Change<SpaceKind.Spec> change) {
         requireOfClients(change.name());
+        Refusal.unless(
+                !change.name().equals(Spaces.DEFAULT) || !change.residency().restricts(),
+                "Every node needs the default space: create another space for keys with a residency.");
         change.current()
-                .filter(old -> old.kind().equals("paxos"))
+                .filter(old -> !old.survive().equals(change.wanted().survive()))
+                .ifPresent(
+                        old -> Declaration.require(
+                                old.kind().equals("raft")
+                                        && (old.copies() == 0
+                                                || (old.copies() == 1)
+                                                        == change.wanted()
+                                                                .survive()
+                                                                .equals(Survival.NONE.word())),
+                                "what it survives cannot change in this way, because its number of copies or its acceptors are fixed"));
+        change.current()
+                .filter(old -> old.kind().equals("paxos") && change.residency().allows(old.home()))
                 .ifPresent(old -> Declaration.require(
                         old.home().equals(change.wanted().home()),
                         "a Paxos space cannot move: give it home: " + old.home()));
@@ -202,12 +216,21 @@ record SpaceResource(Spaces spaces, SystemGroup first, SpacesConfig config, Node
         SpaceKind.Spec current = change.current().orElse(wanted);
         if (change.current().isEmpty()) {
             create(change.name(), wanted);
+        } else if (node.residencies().table().find(kind().id(change.name())).isPresent()) {
+            done(residency.update(
+                    change.name(),
+                    space -> current.survive().equals(wanted.survive())
+                            ? space
+                            : space.with(Survival.parse(wanted.survive()))));
         }
         if (current.readLeases() != wanted.readLeases()) {
             done(spaces.setReadLeases(change.name(), wanted.readLeases()));
         }
         if (!current.home().equals(wanted.home())) {
-            done(spaces.setHome(change.name(), wanted.home()));
+            done(
+                    wanted.kind().equals("paxos")
+                            ? residency.update(change.name(), space -> space.withHome(wanted.home()))
+                            : spaces.setHome(change.name(), wanted.home()));
         }
     }
 

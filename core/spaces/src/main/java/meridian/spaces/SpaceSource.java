@@ -20,7 +20,7 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Poll;
-import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -28,6 +28,7 @@ import meridian.component.BackupSource;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
+import meridian.component.api.Declaration;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.server.Refusal;
 import meridian.store.KeyValue;
@@ -83,6 +84,16 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
 
     @Override
     public void restore(String name, Iterator<byte[]> records) {
+        Refusal.unless(SpaceBackup.pending(context.first().catalogue(), node).isEmpty(), PendingRestore.MESSAGE);
+        if (node.restore().isPending()
+                && context.first()
+                        .catalogue()
+                        .space(name)
+                        .filter(space -> space.paxos().isEmpty())
+                        .isPresent()) {
+            // Its nodes load it themselves: see restoreOnNode.
+            return;
+        }
         Store store = create(name, records.next());
         while (records.hasNext()) {
             String group = Bytes.wrap(records.next()).toUtf8();
@@ -119,16 +130,16 @@ record SpaceSource(Spaces spaces, GroupContext context, GroupHost host, Checkpoi
 
     /** The original placement if it can be requested here; else the safest one. The default space has none. */
     private CreateSpaceRequest.Builder place(CreateSpaceRequest.Builder original) {
-        List<Site> sites =
-                node.cluster().members().stream().map(ClusterMember::site).toList();
+        Residency residency = node.residencies().of(Spaces.id(original.getName()));
+        List<Site> sites = residency.allowed(Declaration.sites(node.cluster()));
         List<Survival> goals = List.of(Survival.REGION, Survival.ZONE, Survival.NODE, Survival.NONE);
         return Stream.concat(
                         goals.stream()
                                 .filter(goal -> goal.word().equals(original.getSurvive()))
                                 .map(goal -> new VoterPlacement(original.getHome(), goal, original.getCopies())),
                         goals.stream()
-                                .map(goal ->
-                                        new VoterPlacement(node.cluster().self().region(), goal)))
+                                .map(goal -> new VoterPlacement(
+                                        residency.home(node.cluster().self().region()), goal)))
                 .filter(placement -> placement.lack(sites).isEmpty())
                 .findFirst()
                 .map(placement -> original.setHome(placement.home())

@@ -1,5 +1,7 @@
 package meridian.spaces;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Authorizer;
 import meridian.access.Permission;
@@ -13,6 +15,11 @@ import meridian.store.Store;
 public interface Spaces {
     /** The system group's space. */
     String DEFAULT = "default";
+
+    /** Returns the id under which a space's residency is found. */
+    static String id(String space) {
+        return "spaces/" + space;
+    }
 
     /** Returns the resource kind of a space's keys in permissions. */
     static String kindOf(String space) {
@@ -53,6 +60,15 @@ public interface Spaces {
      * @param key the first of the upper half; empty for the median of the largest shard
      */
     CompletableFuture<Reply<Boolean>> split(String name, Bytes key);
+
+    /** Returns the restrictions of a space in this node's catalogue. */
+    List<Restriction> restrictions(String name);
+
+    /** Sets the restriction of a range in a component's sharded space, or removes it if it has no regions. The range then gets shards of its own, and these move. */
+    CompletableFuture<Reply<Boolean>> restrict(String name, Restriction restriction);
+
+    /** Returns why new keys in the range could still be stored in other regions. */
+    Optional<String> pendingRestriction(String name, Restriction restriction);
 
     CompletableFuture<Survey> survey();
 

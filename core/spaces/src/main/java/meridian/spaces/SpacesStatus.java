@@ -7,7 +7,9 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.cluster.Residency;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.ComponentStatus;
@@ -70,13 +72,23 @@ record SpacesStatus(GroupHost host, SpaceHealth health, Set<NodeId> alive, Set<I
     /** Those that have fewer voters than the cluster now has room for. */
     private List<String> growing() {
         return names(space -> space.survival() == Survival.NODE
-                && alive.size() >= VoterPlacement.DOMAINS
+                && hasRoomForAllVoters(space.residency(KeyRange.ALL))
                 && (space.isEverywhere()
                         ? voters(space).count() < VoterPlacement.DOMAINS
                         : health.serving(space).stream()
+                                .filter(shard -> hasRoomForAllVoters(space.residency(shard.range())))
                                 .flatMap(shard -> health.leader(shard.number()).stream())
                                 .anyMatch(leader ->
                                         Member.voters(leader.members()).size() < VoterPlacement.DOMAINS)));
+    }
+
+    private boolean hasRoomForAllVoters(Residency residency) {
+        return alive.stream()
+                        .filter(node -> !residency.restricts()
+                                || residency.allows(health.catalogue().region(node)))
+                        .limit(VoterPlacement.DOMAINS)
+                        .count()
+                == VoterPlacement.DOMAINS;
     }
 
     List<String> stalled() {

@@ -58,4 +58,9 @@ public record Outbox(String topic, Optional<Bytes> key, Optional<String> tracepa
         }
         return at;
     }
+
+    /** Returns the topic for the undeliverable messages of a space with a residency. */
+    public static String unsentTopic(String space) {
+        return "meridian-unsent." + space;
+    }
 }

@@ -160,9 +160,9 @@ public final class ReplicatedStore implements Store {
     }
 
     @Override
-    public void closeOutbox(String reason) {
+    public void guardOutbox(Function<Bytes, Optional<String>> refusal) {
         require(StoreAuthorizer::admin);
-        engine.outboxRefusal = Optional.of(reason);
+        engine.outboxRefusal = refusal;
     }
 
     /**

@@ -1,9 +1,12 @@
 package meridian.store;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.access.Caller;
+import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.apply.TransactionCheck;
 import meridian.store.log.TransactionCodec;
@@ -23,11 +26,21 @@ public record RequestCheck(StoreConfig.Requests limits) {
     }
 
     /** Returns why the transaction must not write one of its keys. */
-    public static Optional<String> invalidPut(Transaction transaction, Caller caller, Optional<String> outboxRefusal) {
-        return transaction.anyPut(SystemKeys.ALL::contains)
-                ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
-                : outboxRefusal.filter(
-                        _ -> !(caller instanceof Caller.Node) && transaction.anyPut(Outbox.ALL::contains));
+    public static Optional<String> invalidPut(
+            Transaction transaction, Caller caller, Function<Bytes, Optional<String>> outboxRefusal) {
+        if (transaction.anyPut(SystemKeys.ALL::contains)) {
+            return Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved");
+        }
+        if (caller instanceof Caller.Node || !transaction.anyPut(Outbox.ALL::contains)) {
+            return Optional.empty();
+        }
+        List<String> refusals = new ArrayList<>();
+        transaction.forEachStep(step -> {
+            if (step instanceof Operation.Put put && Outbox.ALL.contains(put.key())) {
+                outboxRefusal.apply(put.key()).ifPresent(refusals::add);
+            }
+        });
+        return refusals.stream().findFirst();
     }
 
     /** @param bytes the encoded size of the write */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Address;
@@ -92,8 +93,8 @@ public interface Store extends AutoCloseable {
                 .thenApply(reply -> reply.map(Result.Read::keyValues));
     }
 
-    /** From now on this node refuses clients' messages for the {@link Outbox}, because nothing would send them. */
-    default void closeOutbox(String reason) {}
+    /** From now on this node refuses clients' messages for the {@link Outbox} if the function returns a reason for their key. */
+    default void guardOutbox(Function<Bytes, Optional<String>> refusal) {}
 
     KeyBrowser browser();
 

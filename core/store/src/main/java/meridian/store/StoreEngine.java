@@ -2,8 +2,10 @@ package meridian.store;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.access.AccessConfig;
+import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -31,7 +33,7 @@ final class StoreEngine implements AutoCloseable {
     /** See {@link GroupControl#afterAccessChanges}. */
     volatile Supplier<CompletableFuture<Boolean>> accessChanged = () -> CompletableFuture.completedFuture(true);
 
-    volatile Optional<String> outboxRefusal = Optional.empty();
+    volatile Function<Bytes, Optional<String>> outboxRefusal = _ -> Optional.empty();
 
     final Threads threads;
     final Ticker ticker;

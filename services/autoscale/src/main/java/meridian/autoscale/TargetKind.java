@@ -2,11 +2,13 @@ package meridian.autoscale;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
@@ -51,6 +53,7 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
     public EmbeddedFile parse(Declaration declaration) {
         EmbeddedFile file = EmbeddedFile.of(declaration);
         Target target = Target.parse(file.text(declaration.name()));
+        requireAllowed(target.regions(), declaration);
         return declaration.inherited().home().isEmpty()
                 ? file
                 : file.withDefault(REGIONS, regions(target, declaration.inherited(), declaration.sites()));
@@ -62,10 +65,20 @@ public final class TargetKind extends EmbeddedKind<ScaleApi.Regions> {
                 : List.of(placement.home());
     }
 
+    /** Refuses regions that the residency of the application excludes. */
+    public static void requireAllowed(Collection<String> regions, Declaration declaration) {
+        Residency residency = declaration.inherited().residency();
+        regions.forEach(region -> Declaration.require(
+                residency.allows(region),
+                "the region " + region + " is not in the application's residency: " + residency.describe()));
+    }
+
     /** The home comes first, because the first region also serves those without instances. */
     public static List<String> regionsOfProcesses(VoterPlacement placement, List<Site> sites) {
         Stream<String> others = placement.survival() == Survival.REGION
-                ? sites.stream().map(Site::region).sorted()
+                ? placement.residency().allowed(sites).stream()
+                        .map(Site::region)
+                        .sorted()
                 : Stream.empty();
         return Stream.concat(Stream.of(placement.home()), others).distinct().toList();
     }

@@ -1,7 +1,13 @@
 package meridian.backup;
 
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import meridian.backup.repository.Manifest;
+import meridian.backup.repository.Repository;
+import meridian.base.Disk;
+import meridian.base.Encryption;
 import meridian.s3.StorageLocation;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -9,9 +15,31 @@ import meridian.server.config.Kinds;
 
 /** The section {@code backup}. */
 public record BackupConfig(
-        Optional<StorageLocation> to, Duration every, int keep, Duration fullEvery, Duration verifyEvery, long rate) {
+        Optional<StorageLocation> to,
+        Map<String, StorageLocation> regions,
+        Duration every,
+        int keep,
+        Duration fullEvery,
+        Duration verifyEvery,
+        long rate) {
     StorageLocation requireDestination() {
         return to.orElseThrow(() -> new Refusal("This node has no backup.to in its configuration."));
+    }
+
+    /** Opens a region's destination. A folder is not created, since it would then be on this node's disk and not in that region. */
+    Repository inRegion(String region, Encryption encryption, Disk disk) {
+        StorageLocation location = Optional.ofNullable(regions.get(region))
+                .orElseThrow(() -> new Refusal("This node has no backup.regions." + region + " in its configuration."));
+        Refusal.unless(
+                !location.url().startsWith("/") || disk.exists(Path.of(location.url())),
+                "The folder of backup.regions." + region + " does not exist: mount it on all nodes.");
+        return new Repository(location.open(disk), encryption);
+    }
+
+    /** Returns the destination that has the records of an item in the main one's manifest. */
+    Repository holding(Manifest.Item item, Repository main, Disk disk) {
+        Manifest.Elsewhere elsewhere = item.elsewhere();
+        return elsewhere == null ? main : inRegion(elsewhere.region(), main.encryption(), disk);
     }
 
     static BackupConfig read(Fields fields) {
@@ -20,6 +48,10 @@ public record BackupConfig(
                         "to",
                         StorageLocation::read,
                         "Backup destination, exclusive to this cluster. If unset, backups are disabled."),
+                fields.named(
+                        "regions",
+                        StorageLocation::read,
+                        "Further destinations, by the region that they are in. A resource with a residency is backed up to the first one that it allows. The same on all nodes."),
                 fields.value(
                         "every",
                         Kinds.PERIOD_OR_NONE,

@@ -154,7 +154,14 @@ final class BackupSchedule {
                 .ifPresent(backup -> {
                     Meter meter = new Meter(node.environment().ticker(), current::rate, () -> false);
                     try {
-                        repository.manifest(backup).stored().forEach(item -> repository.verify(item, meter::read));
+                        repository
+                                .manifest(backup)
+                                .included()
+                                .forEach(item -> current.holding(
+                                                item,
+                                                repository,
+                                                node.environment().disk())
+                                        .verify(item, meter::read));
                     } catch (Failure e) {
                         refresh();
                         throw e;

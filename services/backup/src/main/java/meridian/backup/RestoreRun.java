@@ -10,11 +10,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import meridian.backup.repository.Manifest;
 import meridian.backup.repository.Repository;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.component.BackupSource;
 import meridian.component.NodeContext;
 import meridian.raft.Failures;
 import meridian.server.Refusal;
 import meridian.spaces.SpaceBackup;
+import meridian.spaces.SpaceKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,15 +45,16 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
     void restoreCluster(BackupConfig config, ShardRestore shards) throws InterruptedException {
         RestoreSource from = RestoreSource.JSON.decode().apply(node.restore().description());
         Repository repository = from.open(config.to(), node.environment().disk());
-        List<Manifest.Item> missing = repository.manifest(repository.find(from.backup())).stored().stream()
-                .filter(item -> !item.kind().equals(SpaceBackup.KIND)
+        List<Manifest.Item> missing = repository.manifest(repository.find(from.backup())).included().stream()
+                .filter(item -> (!item.kind().equals(SpaceBackup.KIND) || item.elsewhere() != null)
                         && state.restored(item).get().isEmpty())
                 .toList();
         meter.expect(missing.stream().mapToLong(Manifest.Item::bytes).sum());
         Map<String, String> errors = new TreeMap<>();
         for (Manifest.Item item : missing) {
             try {
-                restoreInOrder(repository, item);
+                restoreInOrder(
+                        config.holding(item, repository, node.environment().disk()), item);
                 state.fenced(task, txn -> state.restored(item).put(txn, true));
             } catch (ExecutionException | RuntimeException e) {
                 meter.requireWanted();
@@ -78,10 +82,16 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
         restore(repository, item, item.name());
     }
 
-    void restoreItem(Repository repository) throws InterruptedException, ExecutionException {
+    void restoreItem(BackupConfig config, Repository main) throws InterruptedException, ExecutionException {
         BackupApi.RestoreItem wanted = Objects.requireNonNull(task.item());
-        Manifest.Item item =
-                repository.manifest(repository.find(wanted.backup())).item(wanted.kind(), wanted.name());
+        Manifest.Item item = main.manifest(main.find(wanted.backup())).item(wanted.kind(), wanted.name());
+        Repository repository = config.holding(item, main, node.environment().disk());
+        Residency residency = residencyOf(item);
+        // The shards of a space are unpacked on this node's disk.
+        Refusal.unless(
+                !item.kind().equals(SpaceBackup.KIND)
+                        || residency.allows(node.cluster().self()),
+                "It must stay in " + residency.describe() + ": use a node there.");
         meter.expect(2 * item.bytes());
         meter.begin("verifying " + item.title());
         repository.verify(item, meter::skipped);
@@ -92,7 +102,22 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
                     "There is already a " + item.kind() + " " + wanted.as() + ", and a restore overwrites nothing.");
             state.fenced(task, txn -> state.creating.put(txn, task.id()));
         }
+        if (residency.restricts()) {
+            List<String> parts =
+                    item.kind().equals(SpaceBackup.KIND) ? SpaceKind.KIND.residencyParts(wanted.as()) : List.of();
+            node.residencies().set(source(item.kind()).resourceOf(wanted.as()), residency, parts, false);
+        }
         restore(repository, item, wanted.as());
+    }
+
+    /** A copy gets the residency that its original has now, or else the one that it had in the backup. */
+    private Residency residencyOf(Manifest.Item item) {
+        return node.residencies()
+                .table()
+                .find(source(item.kind()).resourceOf(item.name()))
+                .map(ResidencyTable.Entry::residency)
+                .or(() -> Optional.ofNullable(item.elsewhere()).map(Manifest.Elsewhere::residency))
+                .orElse(Residency.ANYWHERE);
     }
 
     private void restore(Repository repository, Manifest.Item item, String name)

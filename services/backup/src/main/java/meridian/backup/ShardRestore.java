@@ -82,7 +82,8 @@ public final class ShardRestore {
 
             @Override
             public Iterator<byte[]> read(String item, String section) {
-                return repository.records(manifest.item(SpaceBackup.KIND, item), section::equals, _ -> {
+                Manifest.Item found = manifest.item(SpaceBackup.KIND, item);
+                return config.get().holding(found, repository, disk).records(found, section::equals, _ -> {
                     Refusal.unless(!Thread.currentThread().isInterrupted(), "The node is stopping.");
                     Refusal.unless(
                             node.diskAlarm().reserve().available() > 0,

@@ -130,7 +130,7 @@ final class TaskRunner implements AutoCloseable {
         switch (task.kind()) {
             case BACKUP, FULL_BACKUP ->
                 new BackupRun(node, state, config.get(), task, counting, uploads).run(repository(), kindsOfAllNodes());
-            case RESTORE_ITEM -> new RestoreRun(node, state, task, counting).restoreItem(repository());
+            case RESTORE_ITEM -> new RestoreRun(node, state, task, counting).restoreItem(config.get(), repository());
             case RESTORE_CLUSTER -> new RestoreRun(node, state, task, counting).restoreCluster(config.get(), shards);
         }
     }

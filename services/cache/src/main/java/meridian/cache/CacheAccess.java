@@ -2,13 +2,18 @@ package meridian.cache;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Client;
@@ -24,6 +29,7 @@ final class CacheAccess implements AccessRules {
     private final AuditTrail audit;
     private final EventLoop loop;
     private volatile boolean ready;
+    private volatile Optional<Function<byte[], Optional<String>>> keyRefusal = Optional.empty();
     private AccessControl.Version checked;
 
     CacheAccess(AccessControl access, AuditTrail audit, EventLoop loop) {
@@ -48,6 +54,18 @@ final class CacheAccess implements AccessRules {
         return ready;
     }
 
+    /** From now on it refuses the keys for which the function returns an error, whatever the client's permissions. */
+    void refuseKeys(Function<byte[], Optional<String>> refusal) {
+        keyRefusal = Optional.of(refusal);
+    }
+
+    @Override
+    public boolean mayReadAll(Caller caller, Bytes prefix) {
+        return access.authorizer(caller)
+                .use("cache", Permission.Action.READ, KeyRange.prefix(prefix))
+                .isEmpty();
+    }
+
     private Authorizer authorizer(Caller caller, boolean local) {
         return access.authorizer(
                 !ready || (!local && caller instanceof Caller.Anonymous) ? Caller.UNAUTHENTICATED : caller);
@@ -60,6 +78,17 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public Optional<String> refusal(Client client, Command command, byte[][] args) {
+        Optional<String> denial = denial(client, command, args);
+        if (denial.isPresent() || keyRefusal.isEmpty() || client.caller() instanceof Caller.Node) {
+            return denial;
+        }
+        return Arrays.stream(command.keys().find(args))
+                .mapToObj(key -> keyRefusal.orElseThrow().apply(args[key]))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private Optional<String> denial(Client client, Command command, byte[][] args) {
         Authorizer authorizer =
                 authorizer(client.caller(), client.outlet().origin().isLocal());
         if (command.is(Flag.NO_AUTH) || authorizer.isUnlimited()) {

@@ -1,16 +1,16 @@
 package meridian.cache;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.CompletableFuture;
 import meridian.base.NodeId;
 import meridian.cache.cli.CacheCommands;
-import meridian.cache.cluster.CacheCluster;
+import meridian.cache.cluster.CacheMemory;
 import meridian.cache.command.RequiredPermission;
-import meridian.cache.engine.Persistence;
 import meridian.cache.persistence.CacheVerifier;
 import meridian.cache.persistence.PersistentCache;
 import meridian.command.CommandEntry;
@@ -33,7 +33,6 @@ import meridian.server.AdminHandler;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
-import org.jspecify.annotations.Nullable;
 
 /** Redis-compatible cache. */
 public final class CacheComponent implements Component<CacheConfig> {
@@ -111,46 +110,37 @@ public final class CacheComponent implements Component<CacheConfig> {
         }
         Path folder = node.folder().resolve(name());
         PersistentCache.requireMatchingFiles(node.environment().disk(), folder, config.persistence(), config.shards());
-        AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
+        CacheFactory factory = new CacheFactory(config, node, new CacheMemory(config.memory()));
+        CompletableFuture<ApplicationCaches> applications = new CompletableFuture<>();
         ReplicatedLibraries libraries = new ReplicatedLibraries(node.state());
         CacheServer server = new CacheServer(
                 config,
                 libraries,
                 node.environment(),
                 sockets -> node.listeners().bind(sockets, config.port(), CacheServer.CONNECTIONS_MAX, Optional.empty()),
-                loop -> {
-                    CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
-                    access.set(rules);
-                    rules.catchUp();
-                    return rules;
-                },
-                (threads, listener, around, caches) -> CacheCluster.over(
-                        around,
-                        caches,
-                        config.layout(node.locality()),
-                        new CacheCluster.Surroundings(
-                                node,
-                                folder,
-                                threads,
-                                // Without its port a primary would have clients redirected to another process.
-                                () -> Objects.requireNonNull(access.get()).isReady()
-                                        && listener.bindError().isEmpty()),
-                        Optional.of(config.persistence())
-                                .filter(mode -> mode != Persistence.Mode.NONE)
-                                .map(mode -> new PersistentCache(
-                                        node, folder, threads::of, caches, mode, config.rewriteMin()))));
+                factory::access,
+                (threads, listener, around, caches) -> {
+                    ApplicationCaches.Instance shared = factory.shared(
+                            threads, around, caches, () -> listener.bindError().isEmpty());
+                    applications.complete(new ApplicationCaches(
+                            node,
+                            shared,
+                            (name, residency) -> factory.ofApplication(threads, around, name, residency)));
+                    return shared.cluster();
+                });
+        node.api().addFlows(factory::flows);
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
         LocalClient client = new LocalClient(server.cluster(), server.threads().of(0));
         node.services().offer(CacheClient.class, client);
         node.services().offer(LocalClient.class, client);
-        node.access().onChange(server.cluster()::pollSoon);
 
         server.threads().loops().forEach(loop -> node.watchdog().watch(name(), "commands", loop));
         CacheMetrics.register(node.metrics(), server);
         return new Running(
                 server,
+                applications.join(),
                 node.services().find(CacheVerifier.class),
                 libraries,
                 config.memory(),
@@ -159,6 +149,7 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     record Running(
             CacheServer server,
+            ApplicationCaches applications,
             Optional<CacheVerifier> verifier,
             ReplicatedLibraries libraries,
             long memory,
@@ -166,29 +157,46 @@ public final class CacheComponent implements Component<CacheConfig> {
             implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
-            ComponentStatus status = CacheStatus.of(server, memory);
+            ComponentStatus status = applications.describe(CacheStatus.of(server, memory));
             return Optional.of(verifier.map(each -> each.describe(status)).orElse(status));
         }
 
         @Override
         public Optional<BackupSource> backupSource() {
-            return server.cluster().backupSource();
+            return server.cluster().backupSource().map(shared -> new CacheBackups(shared, applications));
+        }
+
+        @Override
+        public Collection<String> storedResources() {
+            return applications.stored();
         }
 
         @Override
         public List<ResourceImpact> regionImpact() {
-            return server.cluster().regionImpact();
+            List<ResourceImpact> all = new ArrayList<>(server.cluster().regionImpact());
+            applications
+                    .clusters()
+                    .forEach((name, cache) -> cache.regionImpact()
+                            .forEach(each -> all.add(new ResourceImpact(
+                                    "cache of " + name,
+                                    ResourceImpact.readersOf("cache", ApplicationCaches.prefix(name)),
+                                    each.impact()))));
+            return all;
         }
 
         @Override
         public List<String> pendingHandover(NodeId member) {
-            long shards = server.cluster().movableShards(member);
+            long shards = server.cluster().movableShards(member)
+                    + applications.clusters().values().stream()
+                            .mapToLong(each -> each.movableShards(member))
+                            .sum();
             return shards == 0 ? List.of() : List.of(Formats.count(shards, "shard") + " left on " + member);
         }
 
         @Override
         public void close() {
             server.close();
+            applications.close();
             libraries.close();
         }
     }

@@ -37,7 +37,7 @@ final class CacheMetrics {
                         "meridian.cache.client.evictions",
                         "Clients of the cache that were disconnected because cache.client-memory was used up",
                         ClientMemory::evictions);
-        MetricSource<List<Cache>> observed = metrics.observe(cacheCluster::caches);
+        MetricSource<List<Cache>> observed = metrics.observe(cacheCluster::allCaches);
         observed.gauge("meridian.cache.keys", "Keys in the cache that this node holds", CacheMetrics::keys)
                 .gauge("meridian.cache.bytes", "Memory used by the cache's keys and values", sum(Cache::usedBytes))
                 .gauge(

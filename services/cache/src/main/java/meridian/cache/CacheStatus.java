@@ -32,7 +32,7 @@ record CacheStatus(
 
     static ComponentStatus of(CacheServer server, long memory) {
         CacheCluster cacheCluster = server.cluster();
-        List<Cache> caches = cacheCluster.caches();
+        List<Cache> caches = cacheCluster.allCaches();
         CacheStatus details = new CacheStatus(
                 server.address().toString(),
                 CacheMetrics.keys(caches),
@@ -43,7 +43,7 @@ record CacheStatus(
                 cacheCluster.lag().writes(),
                 cacheCluster.lag().keys(),
                 !cacheCluster.isInUse(),
-                IntStream.range(0, caches.size())
+                IntStream.range(0, cacheCluster.caches().size())
                         .mapToObj(i -> new Shard(
                                 cacheCluster.primary(i).map(NodeId::name).orElse(""),
                                 caches.get(i).replicas()))

@@ -28,10 +28,14 @@ import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** Sends commands through a session within the node, which routes and authorizes them as a client's. */
-record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheClient {
+record LocalClient(CacheCluster cluster, EventLoop loop, int replyBytesMax) implements CacheClient {
     private static final long TIMEOUT_SECONDS = 10;
     private static final long RETRY_MILLIS = 50;
     private static final int REPLY_BYTES_MAX = 4 << 20;
+
+    LocalClient(CacheCluster cluster, EventLoop loop) {
+        this(cluster, loop, REPLY_BYTES_MAX);
+    }
 
     @Override
     public void write(Caller caller, Map<String, Optional<String>> values, Optional<Duration> timeToLive) {
@@ -107,8 +111,8 @@ record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheClient 
 
         @Override
         public void send(ByteBuf replies) {
-            if (replies.readableBytes() > REPLY_BYTES_MAX - received.size()) {
-                error.complete("the replies exceed " + Formats.bytes(REPLY_BYTES_MAX));
+            if (replies.readableBytes() > replyBytesMax - received.size()) {
+                error.complete("the replies exceed " + Formats.bytes(replyBytesMax));
             } else {
                 received.writeBytes(ByteBufUtil.getBytes(replies));
             }

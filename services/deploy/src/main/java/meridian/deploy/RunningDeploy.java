@@ -3,6 +3,7 @@ package meridian.deploy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.NodeId;
 import meridian.cluster.Job;
 import meridian.cluster.Jobs;
+import meridian.cluster.ResidencyTable;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -63,6 +65,10 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     private final CompletableFuture<Job> schedules = new CompletableFuture<>();
     private final CompletableFuture<Job> runs = new CompletableFuture<>();
     private final List<Runnable> unwatch;
+
+    /** The applications whose builds or logs may have been here after the last cleanup. */
+    private volatile Set<String> withFiles = Set.of();
+
     private volatile Details details = new Details(0, 0, 0, 0, 0);
 
     /** The counts of the whole cluster. */
@@ -85,6 +91,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         schedules.complete(jobs.onLeader("schedules", IDLE_INTERVAL, _ -> schedule()));
         runs.complete(jobs.every("runs", Jobs.UNTIL_TRIGGERED, runner::reconcile));
         Job local = jobs.every("local-files", IDLE_INTERVAL, this::keepLocalFiles);
+        node.residencies().onChange(local::trigger);
         Job count = jobs.every("count", CLEANUP_INTERVAL, this::count);
         jobs.onLeader("cleanup", Collections.min(List.of(CLEANUP_INTERVAL, config.buildRetention())), _ -> cleanUp());
         this.unwatch = List.of(
@@ -168,9 +175,14 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     /** Fetches the builds of this region before its turn in a rollout, and deletes the builds and the logs that nothing needs. */
     private void keepLocalFiles() {
         Map<String, Deployment> deployments = state.deployments();
+        Set<String> active = applicationsWithProcesses().collect(Collectors.toSet());
+        deployments.keySet().stream().filter(this::isAllowedHere).forEach(active::add);
         Set<BuildCache.Key> wanted = new HashSet<>();
         Set<String> logs = new HashSet<>();
         deployments.forEach((application, deployment) -> {
+            if (!isAllowedHere(application)) {
+                return;
+            }
             state.namesWithLogs(application).forEach(name -> logs.add(ServiceTarget.nameOf(application, name)));
             for (int number : deployment.live()) {
                 Programs programs = state.release(application, number).programs();
@@ -195,6 +207,34 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                 .delete(log -> ServiceTarget.isOne(log)
                         && !logs.contains(log)
                         && state.deployments().equals(deployments));
+        withFiles = active;
+    }
+
+    private boolean isAllowedHere(String application) {
+        return node.residencies().allowsHere(ResidencyTable.APPLICATIONS + application);
+    }
+
+    /** A release from before the residency may name this region. */
+    private void requireAllowedHere(ProcessSpec.Origin origin) {
+        Refusal.unless(isAllowedHere(origin.application()), "this region is not in the application's residency");
+    }
+
+    private Stream<String> applicationsWithProcesses() {
+        return agent.specs().stream()
+                .flatMap(spec -> Stream.ofNullable(spec.origin()))
+                .map(ProcessSpec.Origin::application);
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return Stream.of(
+                        withFiles.stream(),
+                        applicationsWithProcesses(),
+                        node.residencies().table().restricted(ResidencyTable.APPLICATIONS).stream()
+                                .filter(parts.secrets()::areOnAllNodes))
+                .flatMap(names -> names)
+                .map(ResidencyTable.APPLICATIONS::concat)
+                .toList();
     }
 
     private void count() {
@@ -229,6 +269,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     @Override
     public Path folder(ProcessSpec.Origin origin) throws InterruptedException {
+        requireAllowedHere(origin);
         Optional<BuildCache.Key> build = BuildCache.Key.of(origin);
         try {
             return build.isEmpty()
@@ -242,6 +283,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     @Override
     public Map<String, String> secrets(ProcessSpec.Origin origin) {
+        requireAllowedHere(origin);
         return parts.secrets().values(origin);
     }
 

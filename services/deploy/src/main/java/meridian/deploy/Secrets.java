@@ -1,7 +1,9 @@
 package meridian.deploy;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,15 +26,19 @@ import meridian.deploy.state.Deployment;
 import meridian.server.Refusal;
 
 /**
- * The secrets of applications, encrypted in the system state with a key that is in no data folder and no backup. A secret keeps the
+ * The secrets of applications, encrypted with a key that is in no data folder and no backup. A secret keeps the
  * versions that releases still use, so that a rollback finds the old value.
  */
 final class Secrets {
     private static final String PREFIX = "secrets/";
     private static final int PER_APPLICATION_MAX = 100;
 
+    /** A newer object may belong to a version whose row is still being written. */
+    private static final Duration UNLISTED_MAX = Duration.ofMinutes(10);
+
     private final NodeContext node;
     private final DeployState state;
+    private final SecretValues stored;
 
     /** The first one encrypts. */
     private final List<Encryption> keys;
@@ -46,6 +52,7 @@ final class Secrets {
     Secrets(NodeContext node, DeployState state, DeployConfig config) {
         this.node = node;
         this.state = state;
+        this.stored = new SecretValues(node);
         List<Encryption> found = new ArrayList<>();
         if (config.secretsKey().isSet()) {
             found.addAll(config.secretsKey().read(node.environment().disk()));
@@ -116,8 +123,9 @@ final class Secrets {
         return keys.stream()
                 .filter(key -> key.keyId().equals(version.keyId))
                 .findFirst()
-                .map(key -> Bytes.wrap(key.decrypt(version.encrypted.array(), context(application, name)))
-                        .toUtf8());
+                .flatMap(key -> stored.load(application, name, version)
+                        .map(value -> Bytes.wrap(key.decrypt(value, context(application, name)))
+                                .toUtf8()));
     }
 
     /** Returns whether a service or a job uses the secret, and so gets a new release. */
@@ -140,6 +148,7 @@ final class Secrets {
                     "An application has at most " + PER_APPLICATION_MAX + " secrets.");
             boolean isSame = !versions.isEmpty()
                     && versions.getLast().keyId.equals(key.keyId())
+                    && versions.getLast().encrypted.isEmpty() == stored.usesObjects(application)
                     && decrypt(application, name, versions.getLast()).equals(Optional.of(value));
             Deployment deployment = state.deployment(application).get(txn).orElse(Deployment.NONE);
             if (!isSame) {
@@ -155,7 +164,11 @@ final class Secrets {
                         number,
                         author,
                         key.keyId(),
-                        Bytes.wrap(key.encrypt(Bytes.utf8(value).array(), context(application, name)))));
+                        stored.store(
+                                application,
+                                name,
+                                number,
+                                key.encrypt(Bytes.utf8(value).array(), context(application, name)))));
                 row(application, name).put(txn, new Secret(kept));
             }
             // After a failed release, the same value is tried again.
@@ -185,6 +198,7 @@ final class Secrets {
                     "Secret \"" + name + "\" is in use: apply a file without it first.");
             row(application, name).delete(txn);
         });
+        stored.delete(application, name + "/", node.environment().clock().unixMillis(), Set.of());
     }
 
     /** Deletes the old versions that nothing uses. */
@@ -207,9 +221,23 @@ final class Secrets {
                 });
             }
         });
+        Set<String> listed = new HashSet<>();
+        row(application, "")
+                .below()
+                .forEach((name, secret) ->
+                        secret.versions.forEach(each -> listed.add(SecretValues.key(application, name, each.number))));
+        stored.delete(application, "", node.environment().clock().unixMillis() - UNLISTED_MAX.toMillis(), listed);
+    }
+
+    /** Returns whether a value is in the system state, and so on every node. */
+    boolean areOnAllNodes(String application) {
+        return row(application, "").below().values().stream()
+                .flatMap(secret -> secret.versions.stream())
+                .anyMatch(each -> !each.encrypted.isEmpty());
     }
 
     void deleteAll(String application) {
+        stored.delete(application, "", Long.MAX_VALUE, Set.of());
         node.state().update(txn -> txn.delete(KeyRange.prefix(Bytes.utf8(PREFIX + application + "/"))));
     }
 }

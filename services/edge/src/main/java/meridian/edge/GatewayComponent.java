@@ -2,6 +2,7 @@ package meridian.edge;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -121,12 +122,12 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                     throw new Refusal("a gateway with edge.config takes no routes from applications: use edge.key");
                 });
                 GatewayFile followed = GatewayFile.follow(config.file.get(), context);
-                return new Running(() -> describe(followed.gateway()), pages(node, host, cache), followed::close);
+                return new Running(host, () -> describe(followed.gateway()), pages(node, host, cache), followed::close);
             }
             StoredGateway stored = new StoredGateway(node, config.key, routes, context);
             routes.register(stored::base);
             node.services().offer(ServiceRoutes.class, new RoutesOfServices(routes, stored, config.defaultListener));
-            return new Running(stored::status, pages(node, host, cache), stored::close);
+            return new Running(host, stored::status, pages(node, host, cache), stored::close);
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Refusal("edge.config: " + e.getMessage());
         }
@@ -228,8 +229,14 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         return pages;
     }
 
-    private record Running(Supplier<ComponentStatus> current, Map<String, AdminHandler> pages, Runnable stop)
+    private record Running(
+            GatewayNode host, Supplier<ComponentStatus> current, Map<String, AdminHandler> pages, Runnable stop)
             implements RunningComponent {
+        @Override
+        public Collection<String> storedResources() {
+            return host.unerased();
+        }
+
         @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(current.get());

@@ -1,5 +1,6 @@
 package meridian.edge;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import meridian.edge.route.RouteConfig;
 import meridian.edge.service.ServiceConfig;
 import meridian.server.config.Checks;
 import meridian.server.config.Fields;
+import meridian.server.config.YamlTree;
 
 /** The part of a gateway's configuration that an application file contributes. */
 record GatewayFragment(
@@ -39,6 +41,17 @@ record GatewayFragment(
                 all.withPortOffset(node.settings().portOffset(node.store())).plus(ofKey));
         StoredLimits.requireMemory(merged, Runtime.getRuntime().maxMemory());
         return merged;
+    }
+
+    static Map<String, String> applicationsByService(Map<String, String> fragments) {
+        Map<String, String> applications = new HashMap<>();
+        fragments.forEach((application, text) -> {
+            if (!application.equals(RoutesOfServices.KEY)
+                    && new YamlTree(text).content().get("services") instanceof Map<?, ?> services) {
+                services.keySet().forEach(name -> applications.put(name.toString(), application));
+            }
+        });
+        return applications;
     }
 
     /** The listener and the services that are generated for applications are only defaults. */

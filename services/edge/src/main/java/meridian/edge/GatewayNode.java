@@ -1,11 +1,19 @@
 package meridian.edge;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.cluster.Job;
+import meridian.cluster.JsonRow;
+import meridian.cluster.ResidencyTable;
+import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
+import meridian.edge.cache.HttpCache;
+import meridian.edge.cache.Purge;
 import meridian.edge.proxy.Proxy;
+import meridian.edge.proxy.RouteResidency;
 import meridian.edge.proxy.Tiers;
 import meridian.edge.purge.PurgeLog;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +25,11 @@ public final class GatewayNode {
     private final NodeContext node;
     private final Tiers tiers;
     private final PurgeLog purges;
+    private final RouteResidency residency;
+
+    /** Has the time of the last change of a residency after which this node has emptied its cache. */
+    private final JsonRow<Long> erased;
+
     private final ScaledServices scaled = new ScaledServices();
     private volatile Optional<Gateway> gateway = Optional.empty();
     private @Nullable Job refresh;
@@ -25,6 +38,8 @@ public final class GatewayNode {
         this.node = node;
         this.tiers = new Tiers(node.links(), node.cluster(), node.environment());
         this.purges = new PurgeLog(node);
+        this.residency = new RouteResidency(node.residencies());
+        this.erased = new JsonRow<>(erasures(), node.locality().id(), Long.class);
     }
 
     /** The gateway serves from now on. */
@@ -34,7 +49,39 @@ public final class GatewayNode {
         refresh = node.jobs().every("regions", REFRESH_INTERVAL, () -> {
             tiers.refresh();
             started.regionsChanged();
+            started.cdn().cache().ifPresent(this::eraseIfRestricted);
         });
+    }
+
+    /** The cache does not know the routes of its responses, so all of them go. */
+    private void eraseIfRestricted(HttpCache cache) {
+        long moved = node.residencies().table().lastMoveFrom(node.locality().region());
+        if (moved > 0 && moved > erased.get().orElse(0L)) {
+            cache.purge(Purge.ALL);
+            if (cache.checkpoint().join()) {
+                erasures().update(txn -> erased.put(txn, moved));
+            }
+        }
+    }
+
+    /** Returns the resources whose responses may still be in the cache, although they must not be. */
+    List<String> unerased() {
+        return gateway.flatMap(running -> running.cdn().cache()).stream()
+                .flatMap(_ -> node.residencies().table().entries().entrySet().stream())
+                .filter(each ->
+                        Stream.of("buckets/", ResidencyTable.APPLICATIONS).anyMatch(each.getKey()::startsWith)
+                                && !node.residencies().allowsHere(each.getKey())
+                                && each.getValue().movedMillis() > erased.get().orElse(0L))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private SystemState erasures() {
+        return new SystemState(node.group(), "edge-erased");
+    }
+
+    RouteResidency residency() {
+        return residency;
     }
 
     void detach() {

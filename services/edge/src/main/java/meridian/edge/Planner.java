@@ -22,6 +22,7 @@ import meridian.edge.guard.Guard;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ConfigSnapshot;
 import meridian.edge.proxy.ForwardedHeaders;
+import meridian.edge.proxy.RouteResidency;
 import meridian.edge.proxy.Tiers;
 import meridian.edge.route.Route;
 import meridian.edge.route.RouteConfig;
@@ -62,6 +63,7 @@ final class Planner implements AutoCloseable {
     private final Environment ports;
     private final Optional<Tracer> tracer;
     private final Optional<Telemetry> telemetry;
+    private final Optional<RouteResidency> residency;
     private final meridian.edge.guard.Ports guardPorts;
     private final Map<Discovery.By, EndpointResolver> directories;
     private final DnsResolver names;
@@ -95,6 +97,7 @@ final class Planner implements AutoCloseable {
     Planner(GatewayContext context, Loops loops, GatewayConfig first) {
         this.ports = context.environment();
         this.tracer = context.tracer();
+        this.residency = context.node().map(GatewayNode::residency);
         this.telemetry =
                 context.node().flatMap(node -> node.context().services().find(Telemetry.class));
         this.metrics = new GatewayMetrics(context.metrics().registry());
@@ -141,6 +144,7 @@ final class Planner implements AutoCloseable {
                 observer(config.accessLog()),
                 tracer,
                 telemetry,
+                residency,
                 cdn.builtIns(config),
                 cdn.cache(),
                 tiers.filter(_ -> config.tiers()),

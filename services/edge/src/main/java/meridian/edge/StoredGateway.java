@@ -89,6 +89,9 @@ final class StoredGateway implements AutoCloseable {
         }
         try {
             GatewayConfig config = routes.merge(base(), fragments);
+            context.node()
+                    .ifPresent(
+                            node -> node.residency().setApplications(GatewayFragment.applicationsByService(fragments)));
             if (gateway == null) {
                 gateway = Gateway.start(config, context);
             } else {

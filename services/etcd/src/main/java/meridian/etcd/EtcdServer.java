@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import meridian.access.AuditTrail;
 import meridian.base.Address;
 import meridian.base.Machine;
+import meridian.cluster.Residencies;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
 import meridian.component.api.Api;
@@ -72,6 +73,7 @@ public final class EtcdServer implements AutoCloseable {
     private final BlockingThreads blocking;
     private final String cluster;
     private final AuditTrail audit;
+    private final Optional<Residencies> residencies;
     private final UnsentResponses unsent;
     private final SpaceRouter router;
     private final Optional<Tracer> tracer;
@@ -108,11 +110,13 @@ public final class EtcdServer implements AutoCloseable {
         this.blocking = new BlockingThreads(config.limits());
         this.cluster = cluster;
         this.audit = audit;
+        this.residencies = node.map(NodeContext::residencies);
         this.tracer = node.flatMap(each -> each.services().find(Tracer.class));
         Optional<Spaces> spaces = node.map(each -> each.services().use(Spaces.class));
         this.unsent = new UnsentResponses(config.limits().responseBytes());
-        this.router =
-                new SpaceRouter(name -> spaces.filter(all -> all.exists(name) && !name.startsWith(Spaces.INTERNAL))
+        this.router = new SpaceRouter(
+                residencies,
+                name -> spaces.filter(all -> all.exists(name) && !name.startsWith(Spaces.INTERNAL))
                         .isPresent());
         this.unfinished = new UnfinishedRequests(config.limits(), config.times(), Machine.ticker());
         this.first = new Served(Spaces.DEFAULT, store, coordination);
@@ -139,7 +143,14 @@ public final class EtcdServer implements AutoCloseable {
             this.name = name;
             this.store = store;
             LeaderWatch leader = new LeaderWatch(store, config.times(), streams, health);
-            this.interceptor = new AuthInterceptor(store, leader, audit, config, unsent);
+            this.interceptor = new AuthInterceptor(
+                    store,
+                    leader,
+                    residencies
+                            .<AuditTrail>map(all -> new SpaceAudit(audit, all, name))
+                            .orElse(audit),
+                    config,
+                    unsent);
             Identity identity = new Identity(cluster, store);
             WatchReplies watchReplies =
                     new WatchReplies(identity, leader, config.limits().requestBytes());

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import meridian.base.Outcome;
+import meridian.cluster.Residencies;
 import meridian.spaces.Spaces;
 import meridian.store.NotSupported;
 import meridian.store.Store;
@@ -26,10 +27,12 @@ final class SpaceRouter {
 
     private final Map<String, Target> spaces = new ConcurrentHashMap<>();
     private final Predicate<String> exists;
+    private final Optional<Residencies> residencies;
 
     private record Target(Store store, Map<String, ServerCallHandler<?, ?>> handlers) {}
 
-    SpaceRouter(Predicate<String> exists) {
+    SpaceRouter(Optional<Residencies> residencies, Predicate<String> exists) {
+        this.residencies = residencies;
         this.exists = exists;
     }
 
@@ -72,10 +75,15 @@ final class SpaceRouter {
         ServerCallHandler<?, ?> handler = target == null
                 ? null
                 : target.handlers.get(call.getMethodDescriptor().getFullMethodName());
+        Optional<String> elsewhere = residencies.flatMap(all -> all.strictRefusal(Spaces.id(space)));
+        if (elsewhere.isPresent()) {
+            return refuse(call, Status.FAILED_PRECONDITION.withDescription("meridian: " + elsewhere.get()));
+        }
         if (handler != null) {
             return ((ServerCallHandler<Q, R>) handler).startCall(call, headers);
         }
-        CallOutcome refusal = CallOutcome.refused(
+        return refuse(
+                call,
                 target == null
                         ? absent(space)
                         : EtcdErrors.of(
@@ -83,6 +91,10 @@ final class SpaceRouter {
                                 target.store.hasLog()
                                         ? NotSupported.inShards("leases, locks or elections")
                                         : NotSupported.inPaxos("watches, leases, locks or elections")));
+    }
+
+    private static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Status status) {
+        CallOutcome refusal = CallOutcome.refused(status);
         call.close(refusal.status(), refusal.trailers());
         return new ServerCall.Listener<>() {};
     }

@@ -39,16 +39,19 @@ final class BucketImpact {
     }
 
     private ResourceImpact of(Bucket bucket, Map<NodeId, Boolean> confirmed) {
-        ChunkPlacement placement = objects.blobs().placement(bucket.home());
+        ChunkPlacement placement = objects.blobs().placement(bucket.name(), bucket.home());
         Impact unconfirmed = Impact.worst(placement.sites().stream()
                 .filter(site -> !confirmed.getOrDefault(site.node(), false))
                 .map(site -> Impact.unknown(site.node() + " has not confirmed its chunks")));
+        String id = BucketKind.KIND.id(bucket.name());
+        boolean hasOwnShard = objects.blobs().residencies().of(id).restricts();
         return new ResourceImpact(
                 "bucket " + bucket.name(),
                 user -> S3Access.mayRead(user, bucket.name()),
                 failure -> placement
                         .impactOf(failure)
                         .and(unconfirmed)
+                        .and(failure.storedIn("rows of " + id).when(hasOwnShard))
                         .and(failure.storedIn("space " + MetadataSpace.NAME))
                         .and(failure.needs(ResourceImpact.DEFAULT_SPACE)));
     }

@@ -53,6 +53,11 @@ public final class BucketKind extends ResourceKind<BucketKind.Spec, BucketKind.S
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     protected Spec read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
         return Spec.of(

@@ -29,7 +29,7 @@ import meridian.s3.S3Error;
 import meridian.server.Refusal;
 
 /** Serves {@link BucketKind}. Reading does not start the component. */
-record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext node)
+record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResidency residency, NodeContext node)
         implements Resource<BucketKind.Spec, BucketKind.Status> {
     private static final int MIB_SHIFT = 20;
 
@@ -84,7 +84,8 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext n
     }
 
     private BucketKind.Status status(Bucket bucket) {
-        String survives = objects.blobs().placement(bucket.home()).survives();
+        String survives =
+                objects.blobs().placement(bucket.name(), bucket.home()).survives();
         return new BucketKind.Status(
                 bucket.owner(),
                 bucket.createdMillis(),
@@ -129,6 +130,10 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext n
         if (quota(Optional.of(change.wanted())) != quota(change.current())) {
             request.requireRoot(change.name());
         }
+        Refusal.unless(
+                !change.residency().restricts()
+                        || kind().nameProblem(change.name()).isEmpty(),
+                "This bucket belongs to the nodes.");
         // This starts the component.
         request(() -> true);
     }
@@ -138,8 +143,16 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, NodeContext n
         BucketKind.Spec wanted = change.wanted();
         request(() -> {
             if (change.current().isPresent()) {
-                objects.buckets().change(change.name(), bucket -> configured(bucket, wanted));
+                objects.buckets()
+                        .change(
+                                change.name(),
+                                bucket -> configured(
+                                        spec(bucket).home().equals(wanted.home())
+                                                ? bucket
+                                                : bucket.withHome(wanted.home()),
+                                        wanted));
             } else {
+                residency.prepare(change.name());
                 String home = change.placed() ? wanted.home() : "";
                 long now = node.environment().clock().unixMillis();
                 objects.buckets()

@@ -1,19 +1,26 @@
 package meridian.files;
 
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import meridian.component.BackupSource;
 import meridian.component.Buckets;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RestoreFilter;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.BucketExport;
 import meridian.files.meta.BucketImport;
+import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectStore;
+import meridian.s3.ObjectName;
 
 /** Buckets in backups. */
-record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadata) implements BackupSource {
+record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadata, BucketResidency residency)
+        implements BackupSource {
     @Override
     public String kind() {
         return "bucket";
@@ -31,24 +38,56 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
         }
         open();
         for (Bucket bucket : objects.buckets().all()) {
-            Item item = items.begin(bucket.name());
-            objects.meta().catchUp();
-            long versions = new BucketExport(objects, item)
-                    .write(bucket, bucket.name().equals(Buckets.SYSTEM) ? Buckets.SYSTEM_BACKED_UP : List.of(""));
-            item.finish(
-                    Formats.count(versions, bucket.setting(Bucket.VERSIONING).isPresent() ? "version" : "object"));
+            (bucket.name().equals(Buckets.SYSTEM) ? systemItems() : Map.of(bucket.name(), List.of("")))
+                    .forEach((name, prefixes) -> {
+                        Item item = items.begin(name);
+                        objects.meta().catchUp();
+                        long versions = new BucketExport(objects, item).write(bucket, prefixes);
+                        item.finish(Formats.count(
+                                versions, bucket.setting(Bucket.VERSIONING).isPresent() ? "version" : "object"));
+                    });
         }
+    }
+
+    /** Returns the folders of each item of the system bucket. Those of a restricted application are an item of their own. */
+    private Map<String, List<String>> systemItems() {
+        Map<String, List<String>> items = new TreeMap<>(Map.of(Buckets.SYSTEM, new ArrayList<>()));
+        for (String folder : Buckets.SYSTEM_BACKED_UP) {
+            objects.listings()
+                    .objects(new Listings.Query(new ObjectName(Buckets.SYSTEM, folder), "/", ""))
+                    .map(Listings.Item::key)
+                    .forEach(prefix -> {
+                        String owner = BlobOwner.resourceOf(new ObjectName(Buckets.SYSTEM, prefix));
+                        items.computeIfAbsent(
+                                        Buckets.SYSTEM
+                                                + (node.residencies().of(owner).restricts() ? "/" + owner : ""),
+                                        _ -> new ArrayList<>())
+                                .add(prefix);
+                    });
+        }
+        return items;
+    }
+
+    private static String bucketOf(String item) {
+        return item.split("/", 2)[0];
+    }
+
+    @Override
+    public String resourceOf(String item) {
+        return item.contains("/") ? item.split("/", 2)[1] : BucketKind.KIND.id(item);
     }
 
     @Override
     public boolean exists(String name) {
         open();
-        return objects.buckets().find(name).isPresent();
+        return objects.buckets().find(bucketOf(name)).isPresent();
     }
 
     @Override
-    public void restore(String name, Iterator<byte[]> records) {
+    public void restore(String item, Iterator<byte[]> records) {
+        String name = bucketOf(item);
         open();
+        residency.prepare(name);
         new BucketImport(objects, name, records)
                 .run(RestoreFilter.of(node).map(filter -> filter.objects(name)).orElse(_ -> true));
     }

@@ -22,6 +22,7 @@ import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectMetadata;
@@ -76,11 +77,22 @@ record FilesPages(
                 }
                 return AdminResponse.json(
                         AdminResponse.OK,
-                        page.respond(ObjectName.parse(question.parameter("path").orElse("")), question, caller));
+                        page.respond(
+                                servable(ObjectName.parse(
+                                        question.parameter("path").orElse(""))),
+                                question,
+                                caller));
             } catch (S3Error.Raised e) {
                 throw new HttpException(e.error().status(), String.valueOf(e.getMessage()));
             }
         });
+    }
+
+    private ObjectName servable(ObjectName name) {
+        node.residencies().strictRefusal(BlobOwner.resourceOf(name)).ifPresent(reason -> {
+            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+        });
+        return name;
     }
 
     private ObjectNode list(ObjectName prefix, AdminRequest question, Caller caller) {
@@ -97,7 +109,7 @@ record FilesPages(
                                     .put(
                                             "survives",
                                             objects.blobs()
-                                                    .placement(bucket.home())
+                                                    .placement(bucket.name(), bucket.home())
                                                     .survives()));
             return json;
         }
@@ -177,7 +189,7 @@ record FilesPages(
                         Caller.nameOf(caller),
                         question.from(),
                         "Files/Share",
-                        name.toString(),
+                        node.residencies().loggable(BlobOwner.resourceOf(name), name.toString()),
                         AuditEntry.Outcome.ALLOWED,
                         ""));
         PortConfig port = config.port();

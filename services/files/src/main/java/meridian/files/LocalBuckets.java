@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.component.Buckets;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectMetadata;
@@ -92,6 +93,11 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
     public void delete(String bucket, String key) {
         ObjectName name = new ObjectName(bucket, key);
         request("delete " + name, () -> objects.delete(name, "", ObjectStore.Precondition.NONE));
+    }
+
+    @Override
+    public String resourceOf(String bucket, String key) {
+        return BlobOwner.resourceOf(new ObjectName(bucket, key));
     }
 
     private interface Request<T> {

@@ -1,6 +1,7 @@
 package meridian.files;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import meridian.component.PendingRestore;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.VolumeFolders;
 import meridian.files.chunk.Volumes;
@@ -38,6 +40,7 @@ import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
+import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 import meridian.server.AdminHandler;
@@ -65,6 +68,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final FilesPages pages;
     private final BucketSource backups;
     private final BucketImpact impact;
+    private final BucketResidency residency;
     private final Optional<StreamingServer> server;
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
@@ -100,7 +104,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         meta = new MetaStore(metadata::store, node.environment());
         ObjectStore objects = new ObjectStore(
                 meta,
-                new Blobs(volumes, node.links(), this::members),
+                new Blobs(volumes, node.links(), node.residencies()::table, this::members),
                 new WriterEpochs(meta, node.links().self(), node.environment()),
                 node.environment(),
                 new BodyEncryption(node.encryption(), false));
@@ -109,7 +113,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 node.environment().clock(),
                 key -> key.under(masterKey),
                 new DefaultKeys(config.extraKeys(), config.port().isOpen()));
-        backups = new BucketSource(node, objects, metadata);
+        residency = new BucketResidency(node, objects, volumes);
+        node.api().addFlows(table -> isUsed() ? residency.flows(table) : Stream.empty());
+        backups = new BucketSource(node, objects, metadata, residency);
         upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
         impact = new BucketImpact(
                 node.cluster(), objects, () -> upkeep.isRepaired() && !upkeep.hasUnreportedGaps() && badChunks() == 0);
@@ -134,10 +140,11 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         metadata.whenOpened(() -> {
             volumes.watch(node.watchdog());
             upkeep.start(metadata::group);
+            residency.start();
             notifier.start(node.jobs(), metadata::group);
         });
         spaces.listen(metadata);
-        BucketResource buckets = new BucketResource(objects, metadata, node);
+        BucketResource buckets = new BucketResource(objects, metadata, residency, node);
         server.ifPresent(_ -> node.api().serve(buckets));
         node.services().offer(BucketResource.class, buckets);
         node.services().offer(ObjectSource.class, new LocalObjects(objects, metadata));
@@ -231,6 +238,21 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     @Override
     public void audit(AuditEntry entry) {
         node.audit().record(entry);
+    }
+
+    @Override
+    public Optional<String> residencyRefusal(ObjectName name) {
+        return node.residencies().strictRefusal(BlobOwner.resourceOf(name));
+    }
+
+    @Override
+    public String loggable(ObjectName name) {
+        return node.residencies().loggable(BlobOwner.resourceOf(name), name.toString());
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return isUsed() ? residency.stored() : List.of();
     }
 
     /** One node at a time, so that the others serve undisturbed. */

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -333,7 +334,7 @@ class AwsSdkTest extends WithFiles {
                 .extracting(Tag::value)
                 .containsExactly("1");
         assertThat(s3.getObjectTagging(b -> b.bucket(BOX).key("a b")).tagSet()).isEmpty();
-        new BucketMaintenance(files.objects()).notifyTopics(files.store);
+        new BucketMaintenance(files.objects()).notifyTopics(files.store, Optional.empty());
         assertThat(files.objects()
                         .meta()
                         .all(Outbox.ALL)

@@ -154,7 +154,7 @@ class BackgroundWorkTest extends WithFiles {
         expireAfterFiveDays("first");
         afterDays(0);
         files.store
-                .transact(Transaction.of(new Operation.Delete(KeyRange.prefix(Bytes.utf8("x/box/due/")), false)))
+                .transact(Transaction.of(new Operation.Delete(KeyRange.prefix(Bytes.utf8("o/box/x/due/")), false)))
                 .join();
 
         expireAfterFiveDays("second");
@@ -178,7 +178,7 @@ class BackgroundWorkTest extends WithFiles {
 
         assertThat(reads(() -> afterDays(7))).isLessThan(200 * 20);
 
-        assertThat(files.objects().meta().all(KeyRange.prefix(Bytes.utf8("m/"))))
+        assertThat(files.objects().meta().all(KeyRange.prefix(Bytes.utf8("o/box/m/"))))
                 .isEmpty();
     }
 
@@ -241,7 +241,7 @@ class BackgroundWorkTest extends WithFiles {
         afterDays(0);
 
         assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
-                .containsExactly("b/box", "o/box/k1");
+                .containsExactly("b/box", "o/box/k/k1");
         assertThat(files.objects()
                         .read(files.objects().open(name(1), "", (_, _) -> new ObjectStore.Span(12, 512)))
                         .next())

@@ -32,6 +32,7 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.VolumeFolders;
@@ -155,7 +156,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
             }
             boolean hides = epochsHidden
                     && method.equals("read")
-                    && ((RangeQuery) arguments[0]).range().start().toUtf8().startsWith("w/");
+                    && ((RangeQuery) arguments[0]).range().start().toUtf8().startsWith("d/");
             return hides ? store.read(RangeQuery.of(KeyRange.single(Bytes.utf8("nothing")))) : real.call();
         });
     }
@@ -194,6 +195,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                     new Blobs(
                             volumes,
                             this,
+                            () -> ResidencyTable.EMPTY,
                             () -> members.entrySet().stream()
                                     .map(each -> new ClusterMember(
                                             new Site(each.getKey(), each.getValue(), Site.NO_ZONE),

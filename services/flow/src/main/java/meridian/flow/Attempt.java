@@ -14,6 +14,7 @@ import meridian.access.Permission;
 import meridian.cluster.JsonRow;
 import meridian.component.Buckets;
 import meridian.component.Formats;
+import meridian.component.api.DataFlow;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
@@ -82,6 +83,10 @@ final class Attempt {
 
     private WorkerApi.Launch launch(Collection<Permission> permissions, List<byte[]> jars, Map<String, String> models) {
         Version version = deployed.version();
+        // A connection or a residency may have changed while the pipeline was stopped.
+        DataFlow.requireAllowed(
+                resources.flows().of(deployed.pipeline(), deployed.version().cluster()),
+                resources.node().residencies().table());
         resources.buckets().create(Buckets.SYSTEM);
         ApiToken.Issued login = account.renew(permissions, fence.attempt());
         caller = ServiceAccount.caller(login);

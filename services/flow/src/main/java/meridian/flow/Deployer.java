@@ -47,6 +47,10 @@ final class Deployer {
             throws InterruptedException {
         Pipeline pipeline = file.pipeline();
         resources.cluster(request.cluster());
+        // The resources of an application file are checked together, with the residencies that they will have.
+        if (pending.isEmpty()) {
+            resources.flows().admit(pipeline, request.cluster(), false);
+        }
         Set<String> topics = validate(file, pending);
         Version version = plan(pipeline, request, owner);
         Plan plan = version.plan();
@@ -70,6 +74,7 @@ final class Deployer {
                     + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
         }
         if (apply) {
+            resources.flows().admit(pipeline, request.cluster(), true);
             save(
                     pipeline,
                     topics,
@@ -95,6 +100,7 @@ final class Deployer {
         Version version = plan(pipeline, new FlowApi.Deploy(request.text(), "", false, false), owner);
         try (PlannerQueue.Turn turn = joinQueue(owner)) {
             turn.await();
+            resources.flows().admit(pipeline, PipelineFlows.PACKAGED, true);
             Deployment saved = save(
                     pipeline,
                     topics,
@@ -217,6 +223,7 @@ final class Deployer {
     WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request, String user) throws InterruptedException {
         Pipeline pipeline = file.pipeline();
         Set<String> topics = validate(file, Set.of());
+        resources.flows().requireReadableHere(pipeline);
         Map<String, List<String>> samples = new HashMap<>(request.samples());
         for (String name : samples.keySet()) {
             if (!pipeline.sources().containsKey(name)) {

@@ -9,10 +9,12 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
+import meridian.cluster.ResidencyTable;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.component.api.Change;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Denials;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.Endpoints;
@@ -31,6 +33,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
 
     void register() {
         node.api().serve(this);
+        node.api().addFlows(_ -> resources.flows().all());
         Endpoints api = node.api().forUsersOf(Permissions.FLOW);
         api.read(
                 FlowApi.CHECK,
@@ -125,6 +128,15 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
     @Override
     public void apply(Request request, Change<EmbeddedFile> change) {
         deploy(request, change, Set.of(), true);
+    }
+
+    @Override
+    public Stream<DataFlow> flows(String name, EmbeddedFile spec, ResidencyTable table) {
+        return resources
+                .flows()
+                .of(
+                        PipelineFile.parse(spec.text(name)).pipeline(),
+                        state.find(name).map(each -> each.version().cluster()).orElse(""));
     }
 
     /** An existing pipeline stays on its Flink cluster. */

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 
 /** Chooses the nodes of pipelines during one run of the {@link Scheduler}. */
 final class HostChooser {
@@ -34,12 +35,15 @@ final class HostChooser {
      * Returns a pipeline's new node, or nothing if it stays. It moves when its node is lost or cannot run it, and back to its
      * home region when a node there can.
      */
-    Optional<NodeId> move(Optional<NodeId> assigned, String home, boolean needsWorker) {
+    Optional<NodeId> move(Optional<NodeId> assigned, String home, Residency residency, boolean needsWorker) {
+        List<ClusterMember> allowed = usable.stream()
+                .filter(member -> residency.allows(member.site()))
+                .toList();
         Predicate<ClusterMember> atHome = member -> member.site().region().equals(home);
-        Optional<ClusterMember> current = usable.stream()
+        Optional<ClusterMember> current = allowed.stream()
                 .filter(member -> assigned.equals(Optional.of(member.node())))
                 .findFirst();
-        Optional<NodeId> next = usable.stream()
+        Optional<NodeId> next = allowed.stream()
                 .filter(member -> member.isAlive() && free.containsKey(member.node()))
                 .filter(member -> !needsWorker || freeOn(member) > 0)
                 .max(Comparator.comparing(atHome::test).thenComparingInt(this::freeOn))

@@ -1,12 +1,19 @@
 package meridian.flow;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import meridian.cluster.Residency;
+import meridian.component.Topics;
 import meridian.component.api.Declaration;
 import meridian.component.api.EmbeddedFile;
 import meridian.component.api.EmbeddedKind;
+import meridian.component.api.ResidencyKeys;
 import meridian.paxos.Content;
+import meridian.pipeline.Names;
 import meridian.pipeline.PipelineFile;
+import meridian.server.config.Description;
 
 /** Pipelines as resources of the administration API. */
 public final class PipelineKind extends EmbeddedKind<FlowApi.Status> {
@@ -22,16 +29,28 @@ public final class PipelineKind extends EmbeddedKind<FlowApi.Status> {
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     public ObjectNode schema() {
-        return withoutName(PipelineFile.schema());
+        ObjectNode schema = withoutName(PipelineFile.schema());
+        schema.withObjectProperty("properties")
+                .setAll(Description.of(fields -> ResidencyKeys.read(fields, Residency.ANYWHERE), "")
+                        .withObjectProperty("properties"));
+        return schema;
     }
 
     @Override
     public EmbeddedFile parse(Declaration declaration) {
-        String home = declaration.inherited().home();
+        String home =
+                declaration.residency().orThrow().home(declaration.inherited().home());
+        Map<String, Object> settings = new LinkedHashMap<>(declaration.settings());
+        settings.keySet().removeAll(ResidencyKeys.ALL);
         EmbeddedFile file = home.isEmpty()
-                ? EmbeddedFile.of(declaration)
-                : EmbeddedFile.of(declaration).withDefault(Declaration.HOME, home);
+                ? new EmbeddedFile(settings)
+                : new EmbeddedFile(settings).withDefault(Declaration.HOME, home);
         PipelineFile.parse(file.text(declaration.name()));
         return file;
     }
@@ -39,5 +58,10 @@ public final class PipelineKind extends EmbeddedKind<FlowApi.Status> {
     @Override
     public List<String> grants(String name) {
         return List.of("write flow " + name);
+    }
+
+    @Override
+    public List<String> residencyParts(String name) {
+        return List.of(Topics.id(Names.of(name).prefix() + "*"));
     }
 }

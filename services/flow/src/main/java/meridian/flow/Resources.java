@@ -55,6 +55,10 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
         return new Location(Buckets.SYSTEM, "flow/" + pipeline);
     }
 
+    PipelineFlows flows() {
+        return new PipelineFlows(node, state);
+    }
+
     Topics topics() {
         return node.services()
                 .find(Topics.class)

@@ -1,6 +1,7 @@
 package meridian.flow;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -201,5 +202,14 @@ final class RunningFlow implements RunningComponent {
         unwatch.forEach(Runnable::run);
         server.ifPresent(HttpServer::close);
         runners.values().forEach(Runner::close);
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return state.all().stream()
+                .map(FlowState.Deployed::name)
+                .filter(workers::hasFiles)
+                .map(PipelineKind.KIND::id)
+                .toList();
     }
 }

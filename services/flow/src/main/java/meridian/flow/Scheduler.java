@@ -63,7 +63,11 @@ final class Scheduler {
         JsonRow<String> row = state.host(pipeline.name());
         Optional<String> assigned = row.get();
         boolean needsWorker = pipeline.deployment().goal() == Deployment.Goal.RUNNING;
-        chooser.move(assigned.map(NodeId::new), pipeline.version().home(), needsWorker)
+        chooser.move(
+                        assigned.map(NodeId::new),
+                        pipeline.version().home(),
+                        node.residencies().of(PipelineKind.KIND.id(pipeline.name())),
+                        needsWorker)
                 .ifPresent(host -> {
                     state.update(txn -> {
                         if (row.get(txn).equals(assigned)) {

@@ -122,6 +122,9 @@ final class Webhooks implements HttpServer.Handler {
     }
 
     private AdminResponse append(String pipeline, String source, Bytes body) {
+        node.residencies().strictRefusal(PipelineKind.KIND.id(pipeline)).ifPresent(reason -> {
+            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+        });
         Input.Webhook webhook = find(pipeline, source)
                 .or(() -> {
                     node.state().catchUp();

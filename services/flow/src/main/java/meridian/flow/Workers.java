@@ -151,4 +151,9 @@ final class Workers {
             throw new Refusal("The worker did not finish within " + CALL_SECONDS_MAX + " s.");
         }
     }
+
+    /** Returns whether a pipeline has a temporary folder on this node. */
+    boolean hasFiles(String name) {
+        return node.environment().disk().exists(scratch(name));
+    }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class HostChooserTest {
 
         assertThat(move(chooser, EU)).contains(US);
         assertThat(move(chooser, EU)).isEmpty();
-        assertThat(chooser.move(Optional.of(EU), "eu", false))
+        assertThat(chooser.move(Optional.of(EU), "eu", Residency.ANYWHERE, false))
                 .as("one that is to stop")
                 .contains(US);
     }
@@ -33,7 +34,8 @@ class HostChooserTest {
         chooser.occupy(EU);
 
         assertThat(move(chooser, EU)).isEmpty();
-        assertThat(chooser.move(Optional.empty(), "eu", false)).contains(US);
+        assertThat(chooser.move(Optional.empty(), "eu", Residency.ANYWHERE, false))
+                .contains(US);
     }
 
     @Test
@@ -53,7 +55,7 @@ class HostChooserTest {
     }
 
     private static Optional<NodeId> move(HostChooser chooser, NodeId from) {
-        return chooser.move(Optional.of(from), "eu", true);
+        return chooser.move(Optional.of(from), "eu", Residency.ANYWHERE, true);
     }
 
     private static ClusterMember member(NodeId node, boolean draining) {

@@ -30,6 +30,7 @@ import kafka.server.StandardFaultHandlerFactory;
 import meridian.access.Authorizer;
 import meridian.base.Machine;
 import meridian.component.FirstUse;
+import meridian.component.Topics;
 import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.patch.KafkaPatches;
@@ -283,7 +284,11 @@ final class Broker implements AutoCloseable {
 
     private int internalReplicas() {
         return broker.metadataCache().currentImage().topics().topicsByName().values().stream()
-                .filter(topic -> InternalTopics.contains(topic.name()))
+                .filter(topic -> InternalTopics.contains(topic.name())
+                        && !BrokerContext.current()
+                                .residencies()
+                                .of(Topics.id(topic.name()))
+                                .restricts())
                 .flatMap(topic -> topic.partitions().values().stream())
                 .mapToInt(partition -> partition.replicas.length)
                 .min()

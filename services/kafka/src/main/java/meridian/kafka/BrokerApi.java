@@ -2,6 +2,7 @@ package meridian.kafka;
 
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import meridian.cluster.ResidencyTable;
 import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.server.PipeRpc;
@@ -19,6 +20,8 @@ final class BrokerApi {
     static final Method<Feeds.Wanted, Boolean> SET_FEEDS = new Method<>("set-feeds", Feeds.Wanted.class, Boolean.class);
     static final Method<Integer, Boolean> SET_REPLICATION_FACTOR =
             new Method<>("set-replication-factor", Integer.class, Boolean.class);
+    static final Method<ResidencyTable, Boolean> SET_RESIDENCIES =
+            new Method<>("set-residencies", ResidencyTable.class, Boolean.class);
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);
     static final Method<Topics.Read, Topics.Page> READ_MESSAGES =
             new Method<>("read-messages", Topics.Read.class, Topics.Page.class);

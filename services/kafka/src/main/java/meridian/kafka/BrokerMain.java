@@ -12,6 +12,7 @@ import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.base.DiskReserve;
 import meridian.base.Machine;
+import meridian.cluster.ResidencyTable;
 import meridian.component.RemoteAccess;
 import meridian.kafka.BrokerApi.Launch;
 import meridian.kafka.delay.DelayRelay;
@@ -41,6 +42,7 @@ public final class BrokerMain implements BrokerContext {
     private volatile @Nullable Feeds feeds;
     private volatile @Nullable DiskReserve reserve;
     private volatile boolean plaintext;
+    private volatile ResidencyTable residencies = ResidencyTable.EMPTY;
 
     BrokerMain(PipeRpc node) {
         this.node = node;
@@ -48,6 +50,7 @@ public final class BrokerMain implements BrokerContext {
         node.perform(BrokerApi.FORMAT, this::format);
         node.perform(BrokerApi.START, this::start);
         node.perform(BrokerApi.SET_LINKS, links::set);
+        node.perform(BrokerApi.SET_RESIDENCIES, table -> residencies = table);
         node.perform(
                 BrokerApi.SET_FEEDS,
                 wanted -> Objects.requireNonNull(feeds, "set by start").run(wanted));
@@ -163,5 +166,10 @@ public final class BrokerMain implements BrokerContext {
         return Objects.requireNonNull(reserve, "set by start").available() < 0
                 ? Optional.of("The disk is full, except for node.disk-reserve")
                 : access.diskRefusal();
+    }
+
+    @Override
+    public ResidencyTable residencies() {
+        return residencies;
     }
 }

@@ -8,6 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.base.Machine;
+import meridian.cluster.Residencies;
+import meridian.cluster.ResidencyTable;
 import meridian.component.AccessFeed;
 import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
@@ -28,6 +30,8 @@ final class BrokerProcess implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
 
     private final PipeRpc broker;
+    private ResidencyTable sentResidencies = ResidencyTable.EMPTY;
+    private CompletableFuture<?> sendingResidencies = CompletableFuture.completedFuture(true);
     private final AccessFeed access;
     private SimulatedLinks.Shapes sentLinks = SimulatedLinks.Shapes.NONE;
 
@@ -109,5 +113,16 @@ final class BrokerProcess implements AutoCloseable {
                 .orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> null)
                 .join();
+    }
+
+    /** Sends the residencies, unless the broker has the current ones. */
+    synchronized CompletableFuture<?> sendResidencies(Residencies residencies) {
+        ResidencyTable table = residencies.table();
+        if (sendingResidencies.isCompletedExceptionally()
+                || (sendingResidencies.isDone() && !table.equals(sentResidencies))) {
+            sentResidencies = table;
+            sendingResidencies = broker.call(BrokerApi.SET_RESIDENCIES, table);
+        }
+        return sendingResidencies;
     }
 }

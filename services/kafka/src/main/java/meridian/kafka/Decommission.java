@@ -18,9 +18,11 @@ import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
+import meridian.component.Topics;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -114,6 +116,7 @@ final class Decommission {
                         <= 2) {
             throw new Refusal("Kafka's controllers would have no majority without " + node + ". Add a member first.");
         }
+        requireHeirsInResidencies(brokers, node);
         if (names(ClusterMember::isAlive).contains(node)) {
             return;
         }
@@ -128,6 +131,33 @@ final class Decommission {
                 throw new Refusal(node + " is down, and has the only replica of a partition of " + Formats.list(topics)
                         + ". Start it, or discard that data with --now.");
             }
+        }
+    }
+
+    private void requireHeirsInResidencies(BrokerMap brokers, String node)
+            throws InterruptedException, ExecutionException {
+        if (cluster.residencies().table().entries().isEmpty()) {
+            return;
+        }
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            Set<TopicPartition> moving = lease.admin()
+                    .listPartitionReassignments()
+                    .reassignments()
+                    .get()
+                    .keySet();
+            replicasOn(lease.admin(), brokers.of(node).id()).forEach((partition, info) -> {
+                Residency residency = cluster.residencies().of(Topics.id(partition.topic()));
+                int others = names(member -> residency.allows(member.site())
+                                && !member.node().name().equals(node))
+                        .size();
+                Refusal.unless(
+                        !residency.restricts()
+                                || moving.contains(partition)
+                                || others >= Math.min(info.replicas().size(), ReplicationFactor.MAX)
+                                || names(ClusterMember::draining).contains(node),
+                        "No other node in " + residency.describe() + " can take the replicas of topic "
+                                + partition.topic() + ". Add one there first.");
+            });
         }
     }
 
@@ -226,7 +256,8 @@ final class Decommission {
         Map<TopicPartition, Optional<NewPartitionReassignment>> next = new HashMap<>();
         List<TopicPartition> waiting = new ArrayList<>(there);
         waiting.removeAll(new HashSet<>(moving));
-        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas)
+        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(
+                        targets, replicas, cluster.residencies().table())
                 .without(leaving, Rack.ofBrokers(admin).get());
         waiting.stream()
                 .filter(planned::containsKey)

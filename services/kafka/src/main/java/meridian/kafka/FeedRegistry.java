@@ -9,11 +9,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.cluster.Residencies;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.SystemState;
 import meridian.component.NodeContext;
+import meridian.component.Topics;
 import meridian.component.api.Change;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
 import meridian.kafka.feed.Feeds;
@@ -34,6 +39,7 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
     static final String CHANGES = "changes/";
 
     private final SystemState state;
+    private final Residencies residencies;
     private final Runnable onUse;
     private final Map<String, Store> spaces = new ConcurrentHashMap<>();
     private final Map<String, KeyRangeWatcher> watchers = new HashMap<>();
@@ -43,6 +49,8 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
     FeedRegistry(NodeContext node, Runnable onUse) {
         this.state = node.state();
         this.onUse = onUse;
+        this.residencies = node.residencies();
+        node.api().addFlows(_ -> names().stream().map(FeedRegistry::flow));
         opened(Spaces.DEFAULT, node.store(), 0);
         node.services().find(Spaces.class).ifPresent(all -> all.listen(this));
     }
@@ -50,13 +58,13 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
     /** For a node without Kafka. */
     static void closeOutboxes(NodeContext node) {
         String reason = "this node does not run Kafka, so it accepts no messages for topics: see kafka.startup";
-        node.store().closeOutbox(reason);
+        node.store().guardOutbox(_ -> Optional.of(reason));
         node.services()
                 .find(Spaces.class)
                 .ifPresent(all -> all.listen(new Spaces.Listener() {
                     @Override
                     public void opened(String name, Store store, int port) {
-                        store.closeOutbox(reason);
+                        store.guardOutbox(_ -> Optional.of(reason));
                     }
 
                     @Override
@@ -68,6 +76,9 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
     public synchronized void opened(String name, Store store, int port) {
         if (store.hasLog() && !name.startsWith(Spaces.INTERNAL)) {
             spaces.put(name, store);
+            store.guardOutbox(key -> Outbox.parse(key)
+                    .flatMap(
+                            message -> residencies.table().exportRefusal(Spaces.id(name), Topics.id(message.topic()))));
             if (watching) {
                 watchers.put(
                         name, KeyRangeWatcher.follow(store, KeyRange.prefix(Bytes.utf8("meridian/kafka/")), found -> {
@@ -118,6 +129,16 @@ final class FeedRegistry implements Resource<FeedKind.Spec, FeedKind.Route>, Spa
                     return new Feeds.ChangeFeed(name[0], name.length > 1 ? name[1] : Spaces.DEFAULT, row.getValue());
                 })
                 .toList();
+    }
+
+    private static DataFlow flow(String name) {
+        FeedKind.Route route = FeedKind.Route.of(name);
+        return new DataFlow(FeedKind.KIND.id(name), Spaces.id(route.space()), Topics.id(route.topic()));
+    }
+
+    @Override
+    public Stream<DataFlow> flows(String name, FeedKind.Spec spec, ResidencyTable table) {
+        return Stream.of(flow(name));
     }
 
     private static Bytes key(String name) {

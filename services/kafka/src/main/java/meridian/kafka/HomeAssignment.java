@@ -9,22 +9,62 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.base.Poll;
 import meridian.cluster.Placement;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import meridian.cluster.VoterPlacement;
+import meridian.component.Topics;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 
 /** Puts each partition's first replica, which Kafka prefers as its leader, in one region, and spreads the others. */
-record HomeAssignment(String home, List<Node> brokers) {
+public record HomeAssignment(String home, List<Node> brokers) {
     private static final Duration BROKERS_TIMEOUT = Duration.ofMinutes(2);
+
+    /** Returns the running brokers that a residency allows. */
+    static List<Node> brokers(Admin admin, Residency residency) {
+        return LocalTopics.await(admin.describeCluster().nodes()).stream()
+                .filter(broker -> residency.allows(Rack.siteOf(broker)))
+                .toList();
+    }
+
+    /** Returns the brokers of each partition of a topic that has a residency but no home, with at most this many replicas. */
+    static SortedMap<Integer, List<Integer>> within(Admin admin, Residency residency, int partitions, int replicas) {
+        Poll.until(BROKERS_TIMEOUT, () -> !brokers(admin, residency).isEmpty());
+        List<Node> allowed = brokers(admin, residency);
+        Refusal.unless(!allowed.isEmpty(), "No broker is running in " + residency.describe() + ".");
+        return new HomeAssignment(Rack.siteOf(allowed.getFirst()).region(), allowed)
+                .replicas(partitions, Math.min(replicas, allowed.size()));
+    }
+
+    /** Returns the request for a topic of a component. Without a residency Kafka places it. */
+    public static NewTopic newTopic(Admin admin, String name, int partitions, ResidencyTable residencies) {
+        Residency residency = residencies.of(Topics.id(name));
+        return residency.restricts()
+                ? new NewTopic(name, within(admin, residency, partitions, ReplicationFactor.MAX))
+                : new NewTopic(name, Optional.of(partitions), Optional.empty());
+    }
+
+    /** Returns the request for further partitions of a topic without a home. */
+    static NewPartitions growth(Admin admin, Residency residency, int before, int total, int replicas) {
+        return residency.restricts()
+                ? NewPartitions.increaseTo(
+                        total,
+                        List.copyOf(within(admin, residency, total, replicas)
+                                .tailMap(before)
+                                .values()))
+                : NewPartitions.increaseTo(total);
+    }
 
     /** The brokers of each partition. At the first use of Kafka, waits for those that are still starting. */
     static SortedMap<Integer, List<Integer>> assign(Admin admin, VoterPlacement placement, int partitions) {
         List<Node> brokers = new ArrayList<>();
         boolean enough = Poll.until(BROKERS_TIMEOUT, () -> {
             brokers.clear();
-            brokers.addAll(LocalTopics.await(admin.describeCluster().nodes()));
+            brokers.addAll(brokers(admin, placement.residency()));
             return placement.lack(brokers.stream().map(Rack::siteOf).toList()).isEmpty();
         });
         if (!enough) {

@@ -3,6 +3,7 @@ package meridian.kafka;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ import meridian.server.ChildJvm;
 import meridian.server.HandshakeSigner;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import meridian.server.sandbox.Sandbox;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -94,12 +96,17 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         }
         this.feeds = new FeedRegistry(node, used::countDown);
         this.topics = new LocalTopics(
+                node.residencies(),
                 config.port(),
                 used::countDown,
                 () -> running().filter(_ -> !node.restore().isPending()));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
-        node.api().forUsersOf(TopicKind.KIND.permission()).read(TopicKind.MESSAGES, new NewestMessages(topics)::read);
+        NewestMessages newest = new NewestMessages(topics);
+        node.api().forUsersOf(TopicKind.KIND.permission()).read(TopicKind.MESSAGES, (request, search) -> {
+            node.residencies().requireServable(Topics.id(search.name()));
+            return newest.read(request, search);
+        });
     }
 
     private Optional<RunningBroker> running() {
@@ -143,6 +150,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         new ConsumerGroups(() ->
                         service.used.getCount() == 0 ? Optional.of(service.topics.administration()) : Optional.empty())
                 .register(node);
+        node.residencies()
+                .onChange(() -> Tasks.run(() -> Optional.ofNullable(service.launched)
+                        .ifPresent(process -> process.sendResidencies(node.residencies()))));
         service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
         KafkaMetrics.bind(
@@ -291,6 +301,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         }
         firstUse.share();
         updateLinks();
+        started.sendResidencies(node.residencies()).get();
         started.start(launch);
         firstUse.handOver(() -> {});
         LOG.info(
@@ -318,6 +329,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
             throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
         }
         return true;
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return TopicResidency.stored(node, folder);
     }
 
     record Details(

@@ -16,6 +16,8 @@ import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Poll;
+import meridian.cluster.Residencies;
+import meridian.cluster.Residency;
 import meridian.component.Topics;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
@@ -24,8 +26,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
-import org.apache.kafka.clients.admin.NewPartitions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.TopicListing;
@@ -65,13 +65,16 @@ final class LocalTopics implements Topics, AutoCloseable {
 
     private final PortConfig firstPort;
     private final Runnable onUse;
+    private final Residencies residencies;
     private final Supplier<Optional<RunningBroker>> broker;
     private @Nullable Admin admin;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
 
-    LocalTopics(PortConfig firstPort, Runnable onUse, Supplier<Optional<RunningBroker>> broker) {
+    LocalTopics(
+            Residencies residencies, PortConfig firstPort, Runnable onUse, Supplier<Optional<RunningBroker>> broker) {
         this.firstPort = firstPort;
         this.onUse = onUse;
+        this.residencies = residencies;
         this.broker = broker;
     }
 
@@ -101,14 +104,18 @@ final class LocalTopics implements Topics, AutoCloseable {
 
     @Override
     public void grow(String topic, int partitions) {
-        await(admin().createPartitions(Map.of(topic, NewPartitions.increaseTo(partitions)))
+        Residency residency = residencies.of(Topics.id(topic));
+        int before = residency.restricts() ? partitions(topic).size() : 0;
+        await(admin().createPartitions(Map.of(
+                        topic, HomeAssignment.growth(admin(), residency, before, partitions, ReplicationFactor.MAX)))
                 .all());
     }
 
     @Override
     public void create(String topic, int partitions, Map<String, String> settings) {
         Future<Void> created = admin().createTopics(
-                        List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(settings)))
+                        List.of(HomeAssignment.newTopic(admin(), topic, partitions, residencies.table())
+                                .configs(settings)))
                 .all();
         try {
             await(created);

@@ -35,6 +35,11 @@ public final class QueueKind extends ResourceKind<QueueKind.Spec, ResourceKind.N
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     protected Spec read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
         return new Spec(placement.home(), placement.survival().word(), TopicKind.partitions(fields));

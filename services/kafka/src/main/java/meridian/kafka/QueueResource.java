@@ -91,7 +91,8 @@ record QueueResource(TopicResource topics) implements Resource<QueueKind.Spec, R
                     }
                     current.ifPresent(topic -> settings.putAll(topic.settings()));
                     String home = current.filter(_ -> change.current().stream()
-                                    .allMatch(old -> old.home().equals(queue.home())))
+                                    .allMatch(old -> old.home().equals(queue.home())
+                                            && !change.residency().restricts()))
                             .map(TopicKind.Spec::home)
                             .orElse(queue.home());
                     boolean fsync = current.map(TopicKind.Spec::fsync).orElse(true);
@@ -103,7 +104,8 @@ record QueueResource(TopicResource topics) implements Resource<QueueKind.Spec, R
                                     current),
                             change.placed(),
                             Set.of(),
-                            Set.of());
+                            Set.of(),
+                            change.residency());
                 })
                 .toList();
     }

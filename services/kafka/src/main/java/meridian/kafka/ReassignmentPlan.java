@@ -14,7 +14,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Placement;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
+import meridian.component.Topics;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -24,7 +27,50 @@ import org.apache.kafka.common.TopicPartition;
  * @param sites of the candidate brokers, by id
  * @param replicas the brokers of each partition, the preferred leader first
  */
-record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integer>> replicas) {
+record ReassignmentPlan(
+        Map<Integer, Site> sites, Map<TopicPartition, List<Integer>> replicas, ResidencyTable residencies) {
+    ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integer>> replicas) {
+        this(sites, replicas, ResidencyTable.EMPTY);
+    }
+
+    private Residency residencyOf(TopicPartition partition) {
+        return residencies.of(Topics.id(partition.topic()));
+    }
+
+    /**
+     * Returns the new replicas of the partitions that have one outside their residency. Such a replica is replaced if possible, and otherwise dropped.
+     *
+     * @param known the sites of all brokers, also of those that are no candidates
+     */
+    Map<TopicPartition, List<Integer>> intoResidencies(Map<Integer, Site> known) {
+        Map<Integer, Integer> counts = counts(replicas.values().stream().flatMap(List::stream));
+        Map<TopicPartition, List<Integer>> moved = new LinkedHashMap<>();
+        replicas.forEach((partition, all) -> {
+            List<Integer> next = new ArrayList<>(all);
+            if (next.removeIf(each -> !residencyOf(partition).allows(region(each, known)))) {
+                fill(partition, next, all.size(), counts);
+                moved.put(partition, next);
+            }
+        });
+        moved.values().removeIf(List::isEmpty);
+        return moved;
+    }
+
+    /** Adds brokers to a partition's list, up to this number. */
+    private void fill(TopicPartition partition, List<Integer> brokers, int count, Map<Integer, Integer> counts) {
+        List<Integer> free = leastUsedExcept(partition, brokers, counts);
+        List<Site> candidates = free.stream().map(sites::get).toList();
+        List<Site> existing = brokers.stream()
+                .flatMap(each -> Stream.ofNullable(sites.get(each)))
+                .toList();
+        Placement.spread(existing, candidates, existing.size() + count - brokers.size()).stream()
+                .skip(existing.size())
+                .forEach(site -> {
+                    brokers.add(free.get(candidates.indexOf(site)));
+                    counts.merge(brokers.getLast(), 1, Integer::sum);
+                });
+    }
+
     /**
      * The new replicas of all partitions that have one on this broker. A broker with few replicas
      * replaces it. If none can, the others remain; a partition without any other replica is left out.
@@ -45,7 +91,9 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
                 next.removeIf(each -> each == broker);
                 String home = region(all.getFirst(), known);
                 next.sort(Comparator.comparing(each -> !region(each, known).equals(home)));
-                if (!next.isEmpty()) {
+                // A restricted partition stays under-replicated until an allowed broker can take the replica.
+                if (!next.isEmpty()
+                        && (heir.isPresent() || !residencyOf(partition).restricts())) {
                     moved.put(partition, List.copyOf(next));
                 }
             }
@@ -90,19 +138,11 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         Map<Integer, Integer> counts = counts(replicas.values().stream().flatMap(List::stream));
         Map<TopicPartition, List<Integer>> raised = new LinkedHashMap<>();
         replicas.forEach((partition, all) -> {
-            if (all.size() < factor && wanted.test(partition.topic(), all.size())) {
-                List<Integer> free = leastUsedExcept(all, counts);
-                List<Site> candidates = free.stream().map(sites::get).toList();
-                List<Site> existing = all.stream()
-                        .flatMap(each -> Stream.ofNullable(sites.get(each)))
-                        .toList();
+            if (all.size() < factor
+                    && wanted.test(partition.topic(), all.size())
+                    && !leastUsedExcept(partition, all, counts).isEmpty()) {
                 List<Integer> next = new ArrayList<>(all);
-                Placement.spread(existing, candidates, existing.size() + factor - all.size()).stream()
-                        .skip(existing.size())
-                        .forEach(site -> {
-                            next.add(free.get(candidates.indexOf(site)));
-                            counts.merge(next.getLast(), 1, Integer::sum);
-                        });
+                fill(partition, next, factor, counts);
                 Collections.rotate(next, partition.partition());
                 next.sort(Comparator.comparing(each -> !region(each, sites).equals(region(all.getFirst(), sites))));
                 raised.put(partition, next);
@@ -111,9 +151,9 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         return raised;
     }
 
-    private List<Integer> leastUsedExcept(List<Integer> taken, Map<Integer, Integer> counts) {
+    private List<Integer> leastUsedExcept(TopicPartition partition, List<Integer> taken, Map<Integer, Integer> counts) {
         return sites.keySet().stream()
-                .filter(each -> !taken.contains(each))
+                .filter(each -> !taken.contains(each) && residencyOf(partition).allows(region(each, sites)))
                 .sorted(Comparator.comparing((Integer each) -> counts.getOrDefault(each, 0))
                         .thenComparing(each -> each))
                 .toList();
@@ -137,7 +177,8 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
         Map<Integer, Integer> held = counts(topic.values().stream().flatMap(List::stream));
         Map<Integer, Integer> led = counts(topic.values().stream().map(List::getFirst));
         return topic.entrySet().stream()
-                .filter(each -> !each.getValue().contains(to))
+                .filter(each -> !each.getValue().contains(to)
+                        && residencyOf(each.getKey()).allows(region(to, sites)))
                 .flatMap(each ->
                         each.getValue().stream().map(from -> new Move(each.getKey(), each.getValue(), from, to)))
                 .filter(move -> move.surplus(held) > 1 || (move.surplus(held) == 1 && move.surplus(total) > 1))
@@ -188,7 +229,7 @@ record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integ
                 .filter(each -> each != leaving)
                 .flatMap(each -> Stream.ofNullable(known.get(each)))
                 .toList();
-        List<Integer> free = leastUsedExcept(all, counts);
+        List<Integer> free = leastUsedExcept(partition, all, counts);
         List<Site> candidates = free.stream().map(sites::get).toList();
         List<Site> chosen = all.getFirst() == leaving || staysInOneRegion(partition, all, known)
                 ? Placement.within(region(leaving, known), staying, candidates, staying.size() + 1)

@@ -63,8 +63,9 @@ record Rebalance(NodeContext node, Map<String, Object> connection, Decommission 
             return;
         }
         Map<TopicPartition, List<Integer>> replicas = Decommission.replicas(admin);
-        Map<TopicPartition, List<Integer>> planned =
-                new ReassignmentPlan(targets, replicas).toward(broker, Decommission.MOVES_MAX);
+        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(
+                        targets, replicas, node.residencies().table())
+                .toward(broker, Decommission.MOVES_MAX);
         if (planned.isEmpty()) {
             throttle(admin, broker, replicas.keySet(), AlterConfigOp.OpType.DELETE);
             node.state().update(txn -> marker(name).put(txn, brokers.of(name).directory()));

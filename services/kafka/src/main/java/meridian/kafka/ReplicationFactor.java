@@ -128,7 +128,7 @@ public final class ReplicationFactor {
     }
 
     /** Returns whether any are missing, or are being copied. */
-    private static boolean addReplicas(Admin admin, Map<Integer, Site> targets, int previous, int factor)
+    private boolean addReplicas(Admin admin, Map<Integer, Site> targets, int previous, int factor)
             throws InterruptedException, ExecutionException {
         Set<TopicPartition> moving =
                 admin.listPartitionReassignments().reassignments().get().keySet();
@@ -138,7 +138,8 @@ public final class ReplicationFactor {
                 replicas.entrySet().stream()
                         .filter(each -> each.getValue().size() == 1)
                         .map(each -> each.getKey().topic()));
-        Map<TopicPartition, Optional<NewPartitionReassignment>> next = new ReassignmentPlan(targets, replicas)
+        Map<TopicPartition, Optional<NewPartitionReassignment>> next = new ReassignmentPlan(
+                        targets, replicas, node.residencies().table())
                         .raised(
                                 factor,
                                 (topic, count) -> InternalTopics.contains(topic)

@@ -58,6 +58,7 @@ final class RunningBroker implements Supervisor.Instance {
         this.jobs = List.of(
                 node.jobs().every("configure", POLL_INTERVAL, () -> {
                     updateReplicationFactor();
+                    process.sendResidencies(node.residencies()).get();
                     updateFeeds(registry);
                 }),
                 quorumCheck.join(),
@@ -68,6 +69,8 @@ final class RunningBroker implements Supervisor.Instance {
                         rebalance.run();
                     }
                 }),
+                node.jobs()
+                        .onLeader("residency", LAG_INTERVAL, _ -> new TopicResidency(node, client, decommission).run()),
                 node.jobs().onLeader("group-lags", LAG_INTERVAL, _ -> updateLags()));
     }
 

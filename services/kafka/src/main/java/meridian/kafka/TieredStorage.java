@@ -11,6 +11,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.component.Topics;
+import meridian.kafka.security.BrokerContext;
 import meridian.s3.RemoteStorage;
 import meridian.s3.StorageLocation;
 import meridian.server.sandbox.Sandbox;
@@ -92,6 +94,13 @@ public final class TieredStorage implements RemoteStorageManager {
     @Override
     public Optional<RemoteLogSegmentMetadata.CustomMetadata> copyLogSegmentData(
             RemoteLogSegmentMetadata segment, LogSegmentData data) throws RemoteStorageException {
+        BrokerContext node = BrokerContext.CURRENT.get();
+        if (node != null
+                && node.residencies()
+                        .of(Topics.id(segment.topicIdPartition().topic()))
+                        .restricts()) {
+            throw new RemoteStorageException("The segments of a topic with a residency stay on its brokers.");
+        }
         byte[] epochs = new byte[data.leaderEpochIndex().remaining()];
         data.leaderEpochIndex().duplicate().get(epochs);
         return use(storage -> {

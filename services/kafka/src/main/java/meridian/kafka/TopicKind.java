@@ -109,6 +109,11 @@ public final class TopicKind extends ResourceKind<TopicKind.Spec, TopicKind.Stat
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     protected Spec read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
         Integer partitions = partitions(fields);

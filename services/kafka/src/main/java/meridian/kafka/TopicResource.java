@@ -16,13 +16,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
 import meridian.base.Poll;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
+import meridian.component.Topics;
 import meridian.component.api.Change;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Declaration;
 import meridian.component.api.Denials;
 import meridian.component.api.Item;
@@ -270,6 +275,13 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
                 .ifPresent(current -> Declaration.require(
                         partitions(change.wanted()) >= partitions(current),
                         "it has " + current.partitions() + " partitions, and their number cannot decrease"));
+        Declaration.require(
+                !change.residency().restricts() || !InternalTopics.contains(change.name()),
+                "an internal topic has no residency of its own");
+        Declaration.require(
+                !change.residency().restricts()
+                        || !Boolean.parseBoolean(change.wanted().settings().get("remote.storage.enable")),
+                "tiered storage is in no region, so a topic with a residency cannot use it");
         execute(change, true);
     }
 
@@ -298,7 +310,7 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
                         new AlterConfigsOptions().validateOnly(validateOnly))
                 .all());
         if (!validateOnly) {
-            place(change.name(), current, change.wanted());
+            place(change.name(), current, change.wanted(), change.residency());
         }
     }
 
@@ -308,7 +320,10 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
         Map<String, String> settings = spec.allSettings();
 
         NewTopic topic = change.placed()
-                ? new NewTopic(change.name(), HomeAssignment.assign(admin.get(), spec.placement(), partitions(spec)))
+                ? new NewTopic(
+                        change.name(),
+                        HomeAssignment.assign(
+                                admin.get(), spec.placement().within(change.residency()), partitions(spec)))
                 : new NewTopic(change.name(), Optional.of(partitions(spec)), Optional.empty());
         List<KafkaFuture<Void>> attempts = new ArrayList<>();
         Poll.until(BROKERS_TIMEOUT, () -> {
@@ -330,28 +345,25 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
     }
 
     /** Adds partitions where the others are, or moves all to another home. */
-    private void place(String name, TopicKind.Spec current, TopicKind.Spec wanted) {
+    private void place(String name, TopicKind.Spec current, TopicKind.Spec wanted, Residency residency) {
         Admin kafka = admin.get();
         int before = partitions(current);
         int total = partitions(wanted);
-        boolean moves = !wanted.home().equals(current.home());
+        boolean moves = !wanted.home().isEmpty() && !wanted.placement().equals(current.placement());
         if (total == before && !moves) {
             return;
         }
         Optional<SortedMap<Integer, List<Integer>>> replicas = moves
-                ? Optional.of(HomeAssignment.assign(kafka, wanted.placement(), total))
+                ? Optional.of(HomeAssignment.assign(kafka, wanted.placement().within(residency), total))
                 : read(List.of(name)).stream()
                         .findFirst()
-                        .flatMap(topic -> HomeAssignment.like(
-                                        topic.regions,
-                                        List.copyOf(LocalTopics.await(
-                                                kafka.describeCluster().nodes())))
+                        .flatMap(topic -> HomeAssignment.like(topic.regions, HomeAssignment.brokers(kafka, residency))
                                 .map(home -> home.replicas(
                                         total, topic.regions.getFirst().size())));
         if (total > before) {
             NewPartitions added = replicas.map(all -> NewPartitions.increaseTo(
                             total, List.copyOf(all.tailMap(before).values())))
-                    .orElseGet(() -> NewPartitions.increaseTo(total));
+                    .orElseGet(() -> HomeAssignment.growth(kafka, residency, before, total, ReplicationFactor.MAX));
             LocalTopics.await(kafka.createPartitions(Map.of(name, added)).all());
         }
         if (moves) {
@@ -366,5 +378,15 @@ record TopicResource(Supplier<Admin> admin, int usualPartitions) implements Reso
     @Override
     public void delete(Request request, String name) {
         LocalTopics.await(admin.get().deleteTopics(List.of(name)).all());
+    }
+
+    /** A topic that is part of a queue has the same messages as the queue's other topics. */
+    @Override
+    public Stream<DataFlow> flows(String name, TopicKind.Spec spec, ResidencyTable table) {
+        return QueueKind.topics(name).stream()
+                .skip(1)
+                .filter(other ->
+                        table.of(Topics.id(name)).restricts() && find(other).isPresent())
+                .map(other -> new DataFlow(QueueKind.KIND.id(name), Topics.id(name), Topics.id(other)));
     }
 }

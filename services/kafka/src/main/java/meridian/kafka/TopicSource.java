@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Poll;
+import meridian.cluster.Residency;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
@@ -258,9 +259,17 @@ final class TopicSource implements BackupSource {
         BrokerMap brokers = registry.read().orElseThrow();
         int fewest = topic.followsCluster ? brokers.replicationFactor() : 1;
         int replicas = Math.clamp(topic.replicas, fewest, brokers.brokers().size());
-        Uuid id = await(admin.createTopics(
-                        List.of(new NewTopic(name, topic.partitions.size(), (short) replicas).configs(settings)))
-                .topicId(name));
+        Residency residency = node.residencies().of(Topics.id(name));
+        int allowed =
+                node.cluster().nodes(member -> residency.allows(member.site())).size();
+        Poll.until(
+                TIMEOUT,
+                () -> !residency.restricts()
+                        || HomeAssignment.brokers(admin, residency).size() >= Math.min(replicas, allowed));
+        NewTopic wanted = residency.restricts()
+                ? new NewTopic(name, HomeAssignment.within(admin, residency, topic.partitions.size(), replicas))
+                : new NewTopic(name, topic.partitions.size(), (short) replicas);
+        Uuid id = await(admin.createTopics(List.of(wanted.configs(settings))).topicId(name));
         Poll.until(
                 TIMEOUT,
                 () -> await(admin.listTopics().listings()).stream()

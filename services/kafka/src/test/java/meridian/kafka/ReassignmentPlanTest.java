@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -132,5 +134,19 @@ class ReassignmentPlanTest {
 
         assertThat(raised).containsOnlyKeys(wanted);
         assertThat(raised.get(wanted)).startsWith(1).containsExactlyInAnyOrder(1, 3, 4);
+    }
+
+    @Test
+    void a_restricted_partition_moves_only_to_allowed_brokers_and_otherwise_keeps_its_lost_replica() {
+        Map<Integer, Site> all = Map.of(1, Rack.parse(1, "eu"), 2, Rack.parse(2, "eu"), 3, Rack.parse(3, "us"));
+        ResidencyTable table = ResidencyTable.EMPTY.with("topics/orders", Residency.in(List.of("eu")), List.of());
+        TopicPartition orders = new TopicPartition("orders", 0);
+        ReassignmentPlan inside = new ReassignmentPlan(all, Map.of(orders, List.of(1, 2)), table);
+
+        assertThat(new ReassignmentPlan(all, Map.of(orders, List.of(3, 1)), table).intoResidencies(all))
+                .isEqualTo(inside.replicas());
+        assertThat(inside.intoResidencies(all)).isEmpty();
+        assertThat(inside.raised(3, (_, _) -> true)).isEmpty();
+        assertThat(inside.without(2, all)).isEmpty();
     }
 }

@@ -170,7 +170,11 @@ final class Controller {
         }
         List<Database> all = host.catalog().all();
         for (Database database : all) {
-            Placer placer = new Placer(cluster, all, versions.nodes.getOrDefault(database.major(), Set.of()));
+            Placer placer = new Placer(
+                    cluster,
+                    all,
+                    versions.nodes.getOrDefault(database.major(), Set.of()),
+                    host.residencyOf(database.name()));
             placer.place(
                             database.spec(),
                             database.nodes(),

@@ -42,6 +42,11 @@ public final class DatabaseKind extends ResourceKind<DatabaseKind.Settings, SqlA
     }
 
     @Override
+    public boolean hasResidency() {
+        return true;
+    }
+
+    @Override
     protected Settings read(Fields fields, Declaration declaration) {
         VoterPlacement placement = declaration.placement(fields);
         Optional<Integer> major = fields.optional(

@@ -161,7 +161,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                         || old.stream()
                                 .allMatch(known -> catalog.backups(known.id()).isEmpty()),
                 "The old backups are still being deleted: try again.");
-        var _ = old.map(known -> changed(known, change.wanted())).orElseGet(() -> plan(change));
+        var _ = old.map(known -> changed(known, change)).orElseGet(() -> plan(change));
     }
 
     private Database plan(Change<DatabaseKind.Settings> change) {
@@ -170,17 +170,26 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
                 new SqlApi.Create(change.name(), null, null),
                 wanted.major(),
                 spec(wanted, Survival.parse(wanted.survive()), Map.of()),
-                null);
+                null,
+                change.residency());
     }
 
-    private Database changed(Database old, DatabaseKind.Settings wanted) {
-        Spec spec = spec(wanted, old.spec().survival(), wanted.parameters());
+    private Database changed(Database old, Change<DatabaseKind.Settings> change) {
+        DatabaseKind.Settings wanted = change.wanted();
+        Survival survival = wanted.survive().equals(settings(old).survive())
+                ? old.spec().survival()
+                : Survival.parse(wanted.survive());
+        Spec spec = spec(wanted, survival, wanted.parameters());
         List<String> nodes = old.nodes();
-        if (!spec.home().equals(old.spec().home())) {
+        if (!spec.placement().equals(old.spec().placement())
+                || !change.residency()
+                        .regions()
+                        .equals(host.residencyOf(old.name()).regions())) {
             nodes = new Placer(
                             host.node().cluster(),
                             catalog.all(),
-                            host.peers().versions().getOrDefault(old.major(), Set.of()))
+                            host.peers().versions().getOrDefault(old.major(), Set.of()),
+                            change.residency())
                     .require(spec, nodes);
             provisioning.health(old.name()).requireSlotsOn(old.nodes());
         }
@@ -199,7 +208,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
     public void apply(Request request, Change<DatabaseKind.Settings> change) {
         String name = change.name();
         if (change.current().isPresent()) {
-            catalog.update(name, database -> changed(database, change.wanted()));
+            catalog.update(name, database -> changed(database, change));
             return;
         }
         catalog.create(plan(change), host.config().databasesMax());
@@ -207,7 +216,7 @@ record DatabaseResource(Provisioning provisioning, Instances host, Catalog catal
         if (!change.wanted().parameters().isEmpty()) {
             Poll.until(START_TIMEOUT, () -> provisioning.health(name).commits());
             try {
-                catalog.update(name, database -> changed(database, change.wanted()));
+                catalog.update(name, database -> changed(database, change));
             } catch (Refusal e) {
                 // The request fails, so it must not leave the new database behind.
                 catalog.delete(name);

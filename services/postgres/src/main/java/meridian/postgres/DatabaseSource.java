@@ -99,7 +99,7 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
             provisioning.add(
                     new SqlApi.Create(name, null, null),
                     source.major,
-                    provisioning.adapt(source.spec, source.major),
+                    provisioning.adapt(name, source.spec, source.major),
                     new Database.Origin(
                             origin.name(), archive.database(), origin.backup(), origin.timeline(), origin.target()));
             provisioning.host().node().state().catchUp();

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import meridian.cluster.Residency;
 import meridian.component.NodeContext;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
@@ -163,5 +164,17 @@ final class Instances implements AutoCloseable {
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(Tasks.virtualThreads("postgres-stop"))) {
             running.values().forEach(instance -> threads.execute(instance::close));
         }
+    }
+
+    Residency residencyOf(String database) {
+        return node.residencies().of(DatabaseKind.KIND.id(database));
+    }
+
+    /** Returns the ids of the databases that have a folder on this node. */
+    List<String> stored() {
+        return catalog().all().stream()
+                .filter(each -> node.environment().disk().exists(folder(each.id())))
+                .map(each -> DatabaseKind.KIND.id(each.name()))
+                .toList();
     }
 }

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.component.Formats;
@@ -21,7 +22,7 @@ import meridian.server.Refusal;
  *
  * @param capable the responding nodes that have its version of PostgreSQL
  */
-record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable) {
+record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable, Residency residency) {
     /** Round trips vary, so smaller differences must not decide. */
     private static final Duration DISTANCE_STEP = Duration.ofMillis(10);
 
@@ -53,11 +54,16 @@ record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable) {
 
     /** Empty if the nodes do not meet the survival goal. */
     Optional<List<String>> place(Spec spec, List<String> current, Predicate<NodeId> excluded) {
-        List<Site> voters = spec.placement().voters(candidates(spec, current, excluded));
+        List<Site> voters = spec.placement().within(residency).voters(candidates(spec, current, excluded));
         // With two replicas, the failure of either would stop commits.
-        boolean staysAlone = spec.survival() == Survival.NODE && current.size() <= 1 && !voters.isEmpty();
+        boolean staysAlone = spec.survival() == Survival.NODE
+                && (current.size() <= 1
+                        || !cluster.nodes(member ->
+                                        current.contains(member.node().name()) && !residency.allows(member.site()))
+                                .isEmpty())
+                && !voters.isEmpty();
         return Optional.of(voters)
-                .filter(spec.placement()::isMetBy)
+                .filter(spec.placement().within(residency)::isMetBy)
                 .or(() -> staysAlone ? Optional.of(voters.subList(0, 1)) : Optional.empty())
                 .map(sites -> sites.stream().map(site -> site.node().name()).toList())
                 .map(nodes -> Set.copyOf(nodes).equals(Set.copyOf(current)) ? current : nodes);
@@ -68,12 +74,15 @@ record Placer(Cluster cluster, List<Database> all, Set<NodeId> capable) {
         List<String> others = cluster.nodes(member -> !capable.contains(member.node())).stream()
                 .map(NodeId::name)
                 .toList();
-        spec.placement().lack(candidates(spec, current, _ -> false)).ifPresent(lack -> {
-            throw new Refusal("Cannot place the database: " + lack + "."
-                    + (others.isEmpty()
-                            ? ""
-                            : " Down, or without this version of PostgreSQL: " + Formats.list(others) + "."));
-        });
+        spec.placement()
+                .within(residency)
+                .lack(candidates(spec, current, _ -> false))
+                .ifPresent(lack -> {
+                    throw new Refusal("Cannot place the database: " + lack + "."
+                            + (others.isEmpty()
+                                    ? ""
+                                    : " Down, or without this version of PostgreSQL: " + Formats.list(others) + "."));
+                });
         return place(spec, current, _ -> false).orElseThrow();
     }
 }

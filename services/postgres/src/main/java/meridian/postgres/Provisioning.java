@@ -17,6 +17,7 @@ import meridian.base.NodeId;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Survival;
 import meridian.component.Buckets;
 import meridian.postgres.catalog.Backup;
@@ -39,18 +40,21 @@ record Provisioning(Instances host) implements Frontend.Servers {
     private static final int INITIAL_TIMELINE = 1;
 
     /** For a database from another cluster, whose regions this one may lack. */
-    Spec adapt(Spec spec, int major) {
+    Spec adapt(String name, Spec spec, int major) {
+        Residency residency = host.residencyOf(name);
         boolean fits = new Placer(
-                        host.node().cluster(),
-                        List.of(),
-                        host.peers().versions().getOrDefault(major, Set.of()))
-                .place(spec, List.of(), _ -> false)
-                .isPresent();
+                                host.node().cluster(),
+                                List.of(),
+                                host.peers().versions().getOrDefault(major, Set.of()),
+                                residency)
+                        .place(spec, List.of(), _ -> false)
+                        .isPresent()
+                && residency.allows(spec.home());
         return fits
                 ? spec
                 : new Spec(
-                        usual().home(),
-                        usual().survival(),
+                        residency.home(usual().home()),
+                        residency.restricts() ? Survival.NODE : usual().survival(),
                         spec.parameters(),
                         spec.backupIntervalMillis(),
                         spec.retentionMillis());
@@ -126,6 +130,7 @@ record Provisioning(Instances host) implements Frontend.Servers {
         Map<String, String> target = time.map(found -> Map.of("recovery_target_time", TIMESTAMP.format(found)))
                 .or(() -> end.map(lsn -> Map.of("recovery_target_lsn", lsn)))
                 .orElse(Map.of());
+        inheritResidency(source.name(), request.copy().name());
         add(
                 request.copy(),
                 source.major(),
@@ -133,6 +138,13 @@ record Provisioning(Instances host) implements Frontend.Servers {
                 new Database.Origin(
                         source.name(), source.id(), backup, source.topology().epoch(), target));
         return !target.isEmpty();
+    }
+
+    private void inheritResidency(String source, String copy) {
+        requireValid(copy);
+        if (host.residencyOf(source).restricts() && host.catalog().find(copy).isEmpty()) {
+            host.node().residencies().set(DatabaseKind.KIND.id(copy), host.residencyOf(source), List.of(), false);
+        }
     }
 
     static void requireValid(String name) {
@@ -143,7 +155,9 @@ record Provisioning(Instances host) implements Frontend.Servers {
 
     void add(SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
         host.catalog()
-                .create(plan(request, wanted, defaults, origin), host.config().databasesMax());
+                .create(
+                        plan(request, wanted, defaults, origin, host.residencyOf(request.name())),
+                        host.config().databasesMax());
     }
 
     /** Returns the newest of the versions that most nodes have, with those nodes. */
@@ -154,7 +168,12 @@ record Provisioning(Instances host) implements Frontend.Servers {
     }
 
     /** Refuses a database for which too few nodes have PostgreSQL, and creates nothing. */
-    Database plan(SqlApi.Create request, @Nullable Integer wanted, Spec defaults, Database.@Nullable Origin origin) {
+    Database plan(
+            SqlApi.Create request,
+            @Nullable Integer wanted,
+            Spec defaults,
+            Database.@Nullable Origin origin,
+            Residency residency) {
         requireValid(request.name());
         String survive = Objects.requireNonNullElse(
                 request.survive(), defaults.survival().word());
@@ -169,8 +188,8 @@ record Provisioning(Instances host) implements Frontend.Servers {
         Map.Entry<Integer, Set<NodeId>> version = version(wanted)
                 .orElseThrow(() -> new Refusal(
                         "No node has PostgreSQL" + (wanted == null ? "" : " " + wanted) + ". " + Installation.ADVICE));
-        List<String> nodes =
-                new Placer(host.node().cluster(), host.catalog().all(), version.getValue()).require(spec, List.of());
+        List<String> nodes = new Placer(host.node().cluster(), host.catalog().all(), version.getValue(), residency)
+                .require(spec, List.of());
         String id = "%s-%08x".formatted(request.name(), (int)
                 host.node().environment().randomness().nextLong());
         // A recovery ends with a timeline of its own.

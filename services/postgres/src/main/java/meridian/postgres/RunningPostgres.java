@@ -275,7 +275,8 @@ final class RunningPostgres implements RunningComponent {
                         new Placer(
                                         node.cluster(),
                                         List.of(),
-                                        instances.peers().versions().getOrDefault(database.major(), Set.of()))
+                                        instances.peers().versions().getOrDefault(database.major(), Set.of()),
+                                        instances.residencyOf(database.name()))
                                 .place(database.spec(), database.nodes(), member::equals)
                                 .isPresent(),
                         "no other node can take its replica of database " + database.name()
@@ -349,5 +350,10 @@ final class RunningPostgres implements RunningComponent {
                 .orTimeout(ANNOUNCE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> false)
                 .join();
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return instances.stored();
     }
 }

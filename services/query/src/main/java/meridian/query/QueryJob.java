@@ -20,6 +20,7 @@ import meridian.component.api.Request;
 import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
 
 /** One task of a user, from its submission until its result has been fetched. */
 final class QueryJob {
@@ -45,13 +46,14 @@ final class QueryJob {
     volatile QueryWorkerApi.Stage stage = new QueryWorkerApi.Stage("queued", 0);
 
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    private final Task task;
+    final Task task;
     private final Consumer<QueryJob> afterwards;
     private final Path folder;
     private final Disk disk;
     private final Ticker ticker;
     private volatile long polledAt;
     private long sent;
+    private volatile RemoteJobs.@Nullable Handle moved;
 
     /** @param afterwards stores what the task has made */
     QueryJob(Request request, Task task, Consumer<QueryJob> afterwards, Sources sources, Path parent) {
@@ -101,17 +103,35 @@ final class QueryJob {
     }
 
     /** Waits briefly for the end. Each call then returns the next part of the result. */
-    QueryApi.Status poll() {
+    QueryApi.Status poll(RemoteJobs remote) {
         polledAt = ticker.nanos();
         CompletableFuture.anyOf(ended, error)
                 .completeOnTimeout(true, POLL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         boolean hasResult = ended.isDone();
         access.revocation().ifPresent(error::complete);
+        // A model is stored from the files of the job, so those must be here.
+        if (error.isDone()
+                && access.elsewhere().isPresent()
+                && !(task instanceof Task.Train || task instanceof Task.Import)) {
+            return pollElsewhere(remote);
+        }
         if (error.isDone()) {
             throw new Refusal(error.join());
         }
         return hasResult ? nextPart() : new QueryApi.Status(id, stage, "", false);
+    }
+
+    private synchronized QueryApi.Status pollElsewhere(RemoteJobs remote) {
+        RemoteJobs.Handle before = moved;
+        RemoteJobs.Handle now =
+                before == null ? remote.start(this, access.elsewhere().orElseThrow()) : remote.poll(this, before);
+        moved = now;
+        if (now.last().complete()) {
+            afterwards.accept(this);
+        }
+        return new QueryApi.Status(
+                id, now.last().stage(), now.last().data(), now.last().complete());
     }
 
     private synchronized QueryApi.Status nextPart() {
@@ -127,10 +147,14 @@ final class QueryJob {
 
     /** Reads a result that describes a view or a model. */
     <T> T description(Class<T> type) {
+        RemoteJobs.Handle remote = moved;
+        byte[] json = remote == null
+                ? disk.read(result, 0, (int) Math.min(disk.size(result), PART_BYTES))
+                : Base64.getDecoder().decode(remote.last().data());
         Refusal.unless(
-                disk.size(result) <= DESCRIPTION_BYTES_MAX,
+                json.length <= DESCRIPTION_BYTES_MAX,
                 "The names of its columns and classes exceed " + Formats.bytes(DESCRIPTION_BYTES_MAX) + ".");
-        return Json.decode(disk.read(result), type);
+        return Json.decode(json, type);
     }
 
     long scratchBytes() {

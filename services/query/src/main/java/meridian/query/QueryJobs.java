@@ -44,6 +44,7 @@ final class QueryJobs implements AutoCloseable {
     private final Sources sources;
     private final NodeContext node;
     private final Path folder;
+    private final RemoteJobs remote;
     private final OnDemandTimer checks = new OnDemandTimer(
             CompletableFuture.delayedExecutor(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Tasks.VIRTUAL),
             this::check);
@@ -68,9 +69,16 @@ final class QueryJobs implements AutoCloseable {
         this.sources = sources;
         this.node = sources.node();
         this.folder = folder;
+        sources.cache().obeying(node.residencies());
+        this.remote = new RemoteJobs(node, this);
     }
 
     QueryApi.Status start(Request request, Task task, Consumer<QueryJob> afterwards) {
+        return start(request, task, Set.of(), afterwards);
+    }
+
+    /** @param resources those that another node has seen the task read */
+    QueryApi.Status start(Request request, Task task, Set<String> resources, Consumer<QueryJob> afterwards) {
         if (config.workersMax() == 0) {
             throw new Refusal("This node runs no queries: see query.workers-max.");
         }
@@ -78,6 +86,7 @@ final class QueryJobs implements AutoCloseable {
                 .use(WorkerPackage.class)
                 .requireInstalled(node.links().self().name());
         QueryJob job = new QueryJob(request, task, afterwards, sources, folder);
+        job.access.resources().addAll(resources);
         synchronized (this) {
             if (closed || open.size() >= JOBS_MAX || ofSameUser(open.values(), job) >= JOBS_PER_USER) {
                 throw new Refusal("Too many queries are open; try again.");
@@ -104,7 +113,7 @@ final class QueryJobs implements AutoCloseable {
                         new Refusal("This node does not know the query; it was canceled, or the node was restarted."));
         boolean over = true;
         try {
-            QueryApi.Status status = job.poll();
+            QueryApi.Status status = job.poll(remote);
             over = status.complete();
             return status;
         } finally {
@@ -162,7 +171,7 @@ final class QueryJobs implements AutoCloseable {
     private synchronized void finished(QueryJob job, Worker worker) {
         running.remove(job);
         idle.addFirst(worker);
-        failed += job.error.isDone() ? 1 : 0;
+        failed += job.error.isDone() && job.access.elsewhere().isEmpty() ? 1 : 0;
         succeeded += job.error.isDone() ? 0 : 1;
         crashes += worker.crash().isPresent() ? 1 : 0;
         startError = worker.hasStarted() ? "" : worker.crash().orElse(startError);
@@ -219,6 +228,10 @@ final class QueryJobs implements AutoCloseable {
                 .forEach(expired::remove);
         idle.removeAll(expired);
         return expired;
+    }
+
+    List<String> cachedResources() {
+        return sources.cache().resources();
     }
 
     synchronized Counts counts() {

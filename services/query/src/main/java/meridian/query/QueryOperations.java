@@ -78,7 +78,12 @@ final class QueryOperations {
     /** Even a query without sources takes a worker. */
     private QueryApi.Status run(Request request, String sql, Task task) {
         request.require(
-                limited(sql).substring(0, Math.min(sql.length(), AUDITED_LENGTH)),
+                limited(sql)
+                        .substring(
+                                0,
+                                !sources.node().residencies().table().restrictsAny()
+                                        ? Math.min(sql.length(), AUDITED_LENGTH)
+                                        : 0),
                 Optional.of("Permission denied: your roles grant nothing.")
                         .filter(_ -> !request.user().hasAnyPermission()));
         return jobs.start(request, task, _ -> {});
@@ -91,6 +96,7 @@ final class QueryOperations {
         String source = limited(model.source());
         return jobs.start(request, options == null ? new Task.Import(source) : new Task.Train(source, options), job -> {
             request.require(ModelName.KIND, Action.ADMIN, model.name());
+            job.access.requireExportable("models/" + model.name());
             QueryApi.Model stored =
                     sources.models().add(model, request.owner(), job.description(ModelCard.class), job.data);
             disk.replace(

@@ -1,6 +1,7 @@
 package meridian.query;
 
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Optional;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
@@ -76,5 +77,10 @@ final class RunningQuery implements RunningComponent {
     @Override
     public void close() {
         jobs.close();
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return jobs.cachedResources();
     }
 }

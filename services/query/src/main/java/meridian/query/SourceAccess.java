@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
@@ -21,11 +22,15 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Spelling;
+import meridian.cluster.Residencies;
+import meridian.cluster.Residency;
 import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectCache;
 import meridian.component.ObjectSource;
 import meridian.component.Telemetry;
+import meridian.component.Topics;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
 import meridian.pipeline.Connection;
@@ -58,6 +63,11 @@ final class SourceAccess implements AutoCloseable {
 
     private int exports;
 
+    /** The ids of the resources that the job has asked for. */
+    private final Set<String> resources = ConcurrentHashMap.newKeySet();
+
+    private volatile Optional<Residency> elsewhere = Optional.empty();
+
     private record Use(Caller caller, Permission permission) {}
 
     SourceAccess(Sources sources, Request request, Path folder, Path cacheFolder, BooleanSupplier failed) {
@@ -86,6 +96,40 @@ final class SourceAccess implements AutoCloseable {
                         || uses.stream().anyMatch(use -> denial(use).isPresent()));
     }
 
+    Set<String> resources() {
+        return resources;
+    }
+
+    /** Returns where the job has to run instead, if it has asked for a source that this node may not store. */
+    Optional<Residency> elsewhere() {
+        return elsewhere;
+    }
+
+    /** Fails the job unless this node may store the content of these resources. */
+    private void requireResident(Stream<String> ids) {
+        Residencies residencies = node.residencies();
+        ids.forEach(resources::add);
+        resources.forEach(residencies::requireServable);
+        Residency common = resources.stream()
+                .map(residencies::of)
+                .reduce(
+                        Residency.ANYWHERE,
+                        (one, other) -> one.intersect(other)
+                                .orElseThrow(() -> new Refusal(
+                                        "The residencies of the query's sources have no region in common.")));
+        if (!common.allows(node.cluster().self())) {
+            elsewhere = Optional.of(common);
+            throw new Refusal("Its sources must stay in " + common.describe() + ": use a node there.");
+        }
+    }
+
+    /** Refuses to store what the job has made in a resource that is less restricted than its sources. */
+    void requireExportable(String to) {
+        DataFlow.requireAllowed(
+                resources.stream().map(from -> new DataFlow(to, from, to)),
+                node.residencies().table());
+    }
+
     boolean hasUsedView(String name) {
         return views.containsKey(name);
     }
@@ -110,7 +154,10 @@ final class SourceAccess implements AutoCloseable {
         Use use = new Use(caller(reference), permission);
         denial(use)
                 .ifPresent(reason -> request.require(
-                        reference.name(), Optional.of(reason + sources.suggestion(user(reference), reference.name()))));
+                        !node.residencies().table().restrictsAny()
+                                ? reference.name()
+                                : SourceUrl.withoutPath(reference.name()),
+                        Optional.of(reason + sources.suggestion(user(reference), reference.name()))));
         uses.add(use);
     }
 
@@ -153,9 +200,12 @@ final class SourceAccess implements AutoCloseable {
     private Connection connection(Reference reference) {
         String name = SourceUrl.parse(reference.name()).root();
         require(reference, read(Connections.KIND, name));
-        return Optional.ofNullable(node.services().use(Connections.class).all().get(name))
+        Connection found = Optional.ofNullable(
+                        node.services().use(Connections.class).all().get(name))
                 .filter(Connection::isDatabase)
                 .orElseThrow(() -> missing(reference, "database connection \"" + name + "\""));
+        requireResident(found.databaseId().stream());
+        return found;
     }
 
     private String[] list(Reference reference) {
@@ -176,6 +226,7 @@ final class SourceAccess implements AutoCloseable {
             throw missing(reference, "object at " + reference.name());
         }
         require(reference, all);
+        requireResident(Stream.of(buckets.resourceOf(url.root(), url.prefix())));
         List<String> keys = buckets.list(url.root(), url.prefix(), "", OBJECTS_MAX + 1);
         if (keys.size() > OBJECTS_MAX) {
             throw new Refusal("More than " + OBJECTS_MAX + " objects begin with " + url.with(url.prefix())
@@ -249,8 +300,11 @@ final class SourceAccess implements AutoCloseable {
 
     private synchronized Optional<String> cached(String bucket, String key) {
         requireRunning();
+        String resource = sources.buckets().resourceOf(bucket, key);
+        requireResident(Stream.of(resource));
         return node.services().use(ObjectSource.class).find(bucket, key).map(object -> {
-            pinned.add(sources.cache().pin(cacheFolder, bucket + "/" + key, object));
+            pinned.add(
+                    sources.cache().pin(cacheFolder, bucket + "/" + key, object).of(resource));
             return pinned.getLast().fill(() -> object, this::requireRunning).toString();
         });
     }
@@ -267,12 +321,14 @@ final class SourceAccess implements AutoCloseable {
                 if (!sources.topics().list().containsKey(url.root())) {
                     throw missing(reference, "topic \"" + url.root() + "\"");
                 }
+                requireResident(Stream.of(Topics.id(url.root())));
                 records.writeMessages(sources.topics(), url.root(), export);
             } else {
                 require(reference, Permission.below(Spaces.kindOf(url.root()), Action.READ, Bytes.utf8(url.path())));
                 Store store = sources.spaces()
                         .find(url.root())
                         .orElseThrow(() -> missing(reference, "space \"" + url.root() + "\""));
+                requireResident(Stream.of(Spaces.id(url.root())));
                 // The worker can only narrow the range that was authorized.
                 KeyRange range = KeyRange.prefix(Bytes.utf8(url.path())).intersect(export.keys());
                 if (!range.isEmpty()) {

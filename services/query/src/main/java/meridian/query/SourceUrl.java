@@ -73,4 +73,9 @@ record SourceUrl(String scheme, String root, String path) {
         }
         return reached.get(text.length());
     }
+
+    /** Returns the name of a source without its object name or key. */
+    static String withoutPath(String name) {
+        return name.replaceFirst("(?s)(://[^/]*)/.*", "$1");
+    }
 }

@@ -3,6 +3,7 @@ package meridian.telemetry;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,7 @@ import meridian.server.config.Kind;
 import meridian.server.trace.Tracer;
 import meridian.telemetry.alert.Alerts;
 import meridian.telemetry.api.Attributes;
+import meridian.telemetry.api.Payload;
 import meridian.telemetry.api.Searches;
 import meridian.telemetry.api.Statistic;
 import meridian.telemetry.api.TelemetryTable;
@@ -38,12 +40,14 @@ import meridian.telemetry.ingest.GatewaySpans;
 import meridian.telemetry.ingest.Intake;
 import meridian.telemetry.ingest.LocalRecords;
 import meridian.telemetry.ingest.OtlpServer;
+import meridian.telemetry.ingest.ResidencyRelay;
 import meridian.telemetry.ingest.Spools;
 import meridian.telemetry.spec.TelemetryConfig;
 import meridian.telemetry.spec.Tenants;
 import meridian.telemetry.store.Maintenance;
 import meridian.telemetry.store.PartStore;
 import meridian.telemetry.store.PartWriter;
+import meridian.telemetry.store.Scans;
 import meridian.telemetry.store.Searcher;
 import meridian.telemetry.store.WorkerProcess;
 import org.jspecify.annotations.Nullable;
@@ -85,20 +89,37 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
                 workers,
                 new Spools(node, config, folder, "store", writer),
                 forwarder.map(each -> new Spools(node, config, folder, "forward", each)),
-                counters);
+                counters,
+                new ResidencyRelay(node, this::accept));
         this.records = new LocalRecords(intake);
         this.gateway = new GatewaySpans(records, tenants, node.environment(), config.gatewaySpansMax());
-        this.searcher = new Searcher(parts, worker, node.environment().clock());
+        this.searcher = new Searcher(
+                parts,
+                worker,
+                new Scans(node, parts, worker),
+                node.environment().clock());
         this.alerts = new Alerts(node, config, tenants, searcher);
         this.maintenance = new Maintenance(node, config, tenants, parts, writer, worker);
         this.server = new OtlpServer(intake, config);
         node.api().serve(tenants);
-        new TelemetryOperations(node.api(), tenants, searcher, alerts).register();
+        new TelemetryOperations(node, tenants, searcher, alerts).register();
         node.services().offer(Telemetry.class, this);
         registerMetrics();
         if (config.startup() == Startup.ALWAYS) {
             node.jobs().every("start", Jobs.UNTIL_TRIGGERED, () -> worker.call(TelemetryWorkerApi.PING, true));
         }
+    }
+
+    private void accept(String application, Payload payload) {
+        intake.accept(application, payload);
+    }
+
+    @Override
+    public Collection<String> storedResources() {
+        return Stream.concat(
+                        spools().flatMap(Spools::applications).map(Tenants::id),
+                        searcher.parts().cachedResources().stream())
+                .toList();
     }
 
     private void registerMetrics() {
@@ -160,6 +181,10 @@ final class RunningTelemetry implements RunningComponent, Telemetry {
     @Override
     public void warning(String resource, String service, String message, Map<String, String> attributes) {
         tenants.ownerOfResource(resource)
+                .filter(application -> node.residencies()
+                        .table()
+                        .exportRefusal(resource, Tenants.id(application))
+                        .isEmpty())
                 .ifPresent(application -> records.log(
                         records.ofNode(application, service), Searches.Level.WARN.name(), message, attributes));
     }

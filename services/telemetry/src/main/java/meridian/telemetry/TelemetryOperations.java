@@ -10,9 +10,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import meridian.access.Permission.Action;
+import meridian.cluster.Residencies;
 import meridian.command.ApiCall;
+import meridian.component.NodeContext;
 import meridian.component.Telemetry;
-import meridian.component.api.Api;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Request;
 import meridian.server.Refusal;
@@ -34,11 +35,13 @@ final class TelemetryOperations {
     private final Tenants tenants;
     private final Searcher searcher;
     private final Alerts alerts;
+    private final Residencies residencies;
     private final Endpoints api;
     private final Semaphore searches = new Semaphore(SEARCHES_MAX, true);
 
-    TelemetryOperations(Api api, Tenants tenants, Searcher searcher, Alerts alerts) {
-        this.api = api.forUsersWithGrants();
+    TelemetryOperations(NodeContext node, Tenants tenants, Searcher searcher, Alerts alerts) {
+        this.residencies = node.residencies();
+        this.api = node.api().forUsersWithGrants();
         this.tenants = tenants;
         this.searcher = searcher;
         this.alerts = alerts;
@@ -76,6 +79,7 @@ final class TelemetryOperations {
             if (!tenants.existsAfterCatchUp(application)) {
                 throw Refusal.notFound("application", application);
             }
+            residencies.requireServable(Tenants.id(application));
             return limited(() -> search.apply(body));
         });
     }
@@ -100,7 +104,13 @@ final class TelemetryOperations {
         if (!id.matches("\\p{XDigit}{32}")) {
             throw new Refusal(Refusal.Code.INVALID, "The id of a trace has 32 hexadecimal digits.");
         }
-        return limited(() -> searcher.trace(readable, id.toLowerCase(Locale.ROOT)))
+        return limited(() -> searcher.trace(
+                        readable.stream()
+                                .filter(name -> residencies
+                                        .strictRefusal(Tenants.id(name))
+                                        .isEmpty())
+                                .toList(),
+                        id.toLowerCase(Locale.ROOT)))
                 .orElseThrow(() -> Refusal.notFound("trace", id));
     }
 

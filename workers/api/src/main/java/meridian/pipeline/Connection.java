@@ -3,6 +3,7 @@ package meridian.pipeline;
 import java.io.Serializable;
 import java.net.URI;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A database or an HTTP API.
@@ -46,6 +47,11 @@ public record Connection(URI url, String secret, String header) implements Seria
 
     public String database() {
         return url.getPath().substring(1);
+    }
+
+    /** Returns the id that its database has if it is one of the cluster's own. A suffix after a dot selects the pooler or another database of that server. */
+    public Optional<String> databaseId() {
+        return isPostgres() ? Optional.of("databases/" + database().split("\\.", 2)[0]) : Optional.empty();
     }
 
     /** Without the secret. */

@@ -25,7 +25,10 @@ public final class ClusterPlan {
     private static final int BASE_PORT_MAX = 65_000;
     private static final String REGION_DEFAULT = "local";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes (default for a new cluster: 3).")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Number of nodes (default for a new cluster: 3, or one for each region).")
     private @Nullable Integer nodes;
 
     @Option(
@@ -50,7 +53,8 @@ public final class ClusterPlan {
 
     /** Throws {@link Failure} if the options are invalid. */
     public List<NodeFile.Place> places(boolean foreground) {
-        int count = nodes().orElse(foreground ? 1 : NODES_DEFAULT);
+        int regionCount = regions == null ? 1 : regions.size();
+        int count = nodes().orElse(foreground ? 1 : Math.clamp(regionCount, NODES_DEFAULT, NODES_MAX));
         int base = Optional.ofNullable(basePort).orElse(BASE_PORT_DEFAULT);
         if (base < 1 || base > BASE_PORT_MAX) {
             throw new Failure("--base-port is " + base + ": use 1 to " + BASE_PORT_MAX + ".");

@@ -70,6 +70,9 @@ public final class KeysPage {
         if (!node.access().authorizer(caller).hasAny(Spaces.kindOf(name))) {
             throw HttpException.of(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
         }
+        node.residencies().strictRefusal(Spaces.id(name)).ifPresent(reason -> {
+            throw new HttpException(AdminResponse.FORBIDDEN, reason);
+        });
         return spaces.find(name)
                 .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such space."))
                 .as(caller);
@@ -275,7 +278,12 @@ public final class KeysPage {
         }
         if (audit.wantsWrites()) {
             audit.record(new AuditEntry(
-                    Caller.nameOf(caller), question.from(), action, key.toString(), AuditEntry.Outcome.ALLOWED, ""));
+                    Caller.nameOf(caller),
+                    question.from(),
+                    action,
+                    node.residencies().loggable(Spaces.id(space(question)), key.toString()),
+                    AuditEntry.Outcome.ALLOWED,
+                    ""));
         }
         return AdminResponse.json(
                 AdminResponse.OK,

@@ -10,12 +10,17 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AccessProblem;
 import meridian.access.Caller;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.command.ApiCall;
 import meridian.command.ApiError;
 import meridian.component.AdminAuth;
@@ -47,6 +52,8 @@ public final class Api {
     private final NodeContext node;
     private final CallQuotas quotas;
     private final ClusterLocks locks;
+    private volatile Function<String, Optional<String>> applications = _ -> Optional.empty();
+    private final List<DataFlow.Source> flows = new CopyOnWriteArrayList<>();
     private volatile PortCheck ports = (_, _) -> Optional.empty();
     private volatile Optional<ResourceHandler<?, ?>> releases = Optional.empty();
     private final Map<String, Route> routes = new ConcurrentSkipListMap<>();
@@ -142,6 +149,38 @@ public final class Api {
 
     public void checkPortsWith(PortCheck check) {
         ports = check;
+    }
+
+    /** Sets the function that returns the name of the application that has a resource. */
+    public void findApplicationsWith(Function<String, Optional<String>> byResource) {
+        applications = byResource;
+    }
+
+    Residency residencyOfApplicationWith(String resource) {
+        return applications
+                .apply(resource)
+                .map(name -> node.residencies().of(ResidencyTable.APPLICATIONS + name))
+                .orElse(Residency.ANYWHERE);
+    }
+
+    /** Adds flows that a change of a residency must not make illegal. */
+    public void addFlows(DataFlow.Source source) {
+        flows.add(source);
+    }
+
+    /** Returns the existing flows whose source or destination would get another residency with this table. */
+    public Stream<DataFlow> flowsAffectedBy(ResidencyTable next) {
+        Predicate<String> changes = id -> !next.of(id).equals(node.residencies().of(id));
+        return next.entries().keySet().stream().noneMatch(changes)
+                ? Stream.empty()
+                : flows.stream()
+                        .flatMap(source -> source.all(next))
+                        .filter(flow -> changes.test(flow.from()) || changes.test(flow.to()));
+    }
+
+    /** Returns a request whose caller another node has authenticated. */
+    public Request forwarded(Caller caller, String from, String action) {
+        return new Request(node, caller, from, action, "");
     }
 
     public ClusterLocks locks() {

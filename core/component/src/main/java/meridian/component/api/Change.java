@@ -2,6 +2,7 @@ package meridian.component.api;
 
 import java.util.Optional;
 import java.util.Set;
+import meridian.cluster.Residency;
 
 /**
  * The creation or the update of a resource.
@@ -10,6 +11,19 @@ import java.util.Set;
  * @param placed whether the user has chosen {@code home} or {@code survive}. If not, they are defaults, which a resource may ignore
  * @param declared the {@link ResourceKind#id ids} of the resources in the same application file, which may not exist yet
  * @param accounts the users that the application file creates
+ * @param residency the wanted one. It is stored after {@link Resource#check}, and before {@link Resource#apply}
  */
 public record Change<S>(
-        String name, Optional<S> current, S wanted, boolean placed, Set<String> declared, Set<String> accounts) {}
+        String name,
+        Optional<S> current,
+        S wanted,
+        boolean placed,
+        Set<String> declared,
+        Set<String> accounts,
+        Residency residency) {
+    /** Creates the change of a resource that has no residency. */
+    public Change(
+            String name, Optional<S> current, S wanted, boolean placed, Set<String> declared, Set<String> accounts) {
+        this(name, current, wanted, placed, declared, accounts, Residency.ANYWHERE);
+    }
+}

@@ -1,15 +1,19 @@
 package meridian.component.api;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import meridian.base.Poll;
 import meridian.cluster.Cluster;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Draft;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -50,16 +54,19 @@ public record Declaration(
     /** Declares a new resource outside an application. By default it is at home in this node's region. */
     public static Declaration ofNew(Cluster cluster, String name, Map<String, Object> settings) {
         List<Site> sites = awaitSites(cluster);
+        Residency residency = residency(settings, Residency.ANYWHERE).value();
         return new Declaration(
                 name,
                 settings,
-                new VoterPlacement(cluster.self().region(), Survival.defaultFor(sites)),
+                new VoterPlacement(residency.home(cluster.self().region()), Survival.defaultFor(sites, residency)),
                 sites.stream().filter(site -> !site.region().isEmpty()).toList(),
                 isPlaced(settings));
     }
 
     static boolean isPlaced(Map<String, Object> settings) {
-        return settings.get(HOME) != null || settings.get(SURVIVE) != null;
+        return settings.get(HOME) != null
+                || settings.get(SURVIVE) != null
+                || residency(settings, Residency.ANYWHERE).value().restricts();
     }
 
     public static List<Site> sites(Cluster cluster) {
@@ -91,7 +98,9 @@ public record Declaration(
 
     /** Returns the key to change if the cluster lacks nodes for the placement. */
     public static String keyAtFault(VoterPlacement placement, List<Site> sites) {
-        return sites.stream().map(Site::region).anyMatch(placement.home()::equals) ? SURVIVE : HOME;
+        return placement.residency().allowed(sites).stream().map(Site::region).anyMatch(placement.home()::equals)
+                ? SURVIVE
+                : HOME;
     }
 
     public Declaration with(Map<String, Object> others) {
@@ -110,20 +119,37 @@ public record Declaration(
         return value.toString();
     }
 
-    /** Reads the keys {@code home} and {@code survive}. */
+    /** Returns the resource's own residency, or the inherited one. */
+    public Draft<Residency> residency() {
+        return residency(settings, inherited.residency());
+    }
+
+    private static Draft<Residency> residency(Map<String, Object> settings, Residency inherited) {
+        Map<String, Object> own = new LinkedHashMap<>(settings);
+        own.keySet().retainAll(ResidencyKeys.ALL);
+        return ConfigFile.draftUntrusted(YamlTree.write(own), fields -> ResidencyKeys.read(fields, inherited));
+    }
+
+    /** Reads the keys {@code home} and {@code survive}, and those of the residency. */
     public VoterPlacement placement(Fields fields) {
-        VoterPlacement own = new VoterPlacement(
-                fields.optional(
-                                HOME,
-                                Kinds.NAME,
-                                "The region of its leader or primary (default: the application's, or the node's).")
-                        .orElse(inherited.home()),
-                fields.optional(
-                                SURVIVE,
-                                SURVIVAL,
-                                "The failure to survive: region, zone or none (default: the application's, or the best).")
-                        .orElse(inherited.survival()));
+        VoterPlacement given = new VoterPlacement(
+                        fields.optional(
+                                        HOME,
+                                        Kinds.NAME,
+                                        "The region of its leader or primary (default: the application's, or the node's).")
+                                .orElse(inherited.home()),
+                        fields.optional(
+                                        SURVIVE,
+                                        SURVIVAL,
+                                        "The failure to survive: region, zone or none (default: the application's, or the best).")
+                                .orElse(inherited.survival()))
+                .within(ResidencyKeys.read(fields, inherited.residency()));
+        // A resource whose leaders are spread has no home, and needs one only when its residency changes.
+        VoterPlacement own = given.home().isEmpty() && !given.equals(inherited)
+                ? new VoterPlacement(given.residency().home(""), given.survival(), 0, given.residency())
+                : given;
         own.lack(sites)
+                .filter(_ -> !own.home().isEmpty() || own.survival() != inherited.survival())
                 .ifPresent(problem ->
                         fields.check(own.equals(inherited) && !checksInherited, keyAtFault(own, sites), problem));
         return own;

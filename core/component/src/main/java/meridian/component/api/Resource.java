@@ -3,8 +3,10 @@ package meridian.component.api;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
+import meridian.cluster.ResidencyTable;
 import meridian.server.Refusal;
 
 /**
@@ -74,6 +76,11 @@ public interface Resource<S, T> {
     /** Adds the defaults that depend on the cluster, or on the current spec. */
     default S complete(S wanted, Optional<S> current) {
         return wanted;
+    }
+
+    /** Returns what the resource would copy with this spec. Those that exist are listed through {@link Api#addFlows}. */
+    default Stream<DataFlow> flows(String name, S spec, ResidencyTable table) {
+        return Stream.empty();
     }
 
     /** Finds the errors that need the cluster, and changes nothing. */

@@ -386,6 +386,8 @@ public final class ResourceCommands<T> {
             Set<String> fixed = new HashSet<>(kind.creationKeys());
             if (kind.content() == ResourceKind.Content.DATA) {
                 fixed.addAll(kind.immutableKeys());
+                // These can change together with the residency.
+                fixed.removeAll(Set.of(Declaration.HOME, Declaration.SURVIVE));
             }
             addOptions(command, fixed, false);
         }

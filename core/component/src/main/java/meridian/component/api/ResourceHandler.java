@@ -3,6 +3,7 @@ package meridian.component.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -10,13 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.base.Poll;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Survival;
 import meridian.cluster.SystemState;
 import meridian.cluster.VoterPlacement;
 import meridian.component.NodeContext;
 import meridian.server.AdminRequest;
+import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.YamlTree;
@@ -49,6 +54,25 @@ public final class ResourceHandler<S, T> {
 
     public ResourceKind<S, T> kind() {
         return kind;
+    }
+
+    public Residency residencyOf(String name) {
+        return kind.hasResidency() ? node.residencies().of(kind.id(name)) : Residency.ANYWHERE;
+    }
+
+    /** Returns the keys of a spec together with those of a residency. */
+    public Map<String, Object> keys(S spec, Residency residency) {
+        Map<String, Object> keys = kind.keys(spec);
+        keys.putAll(ResidencyKeys.write(residency));
+        return keys;
+    }
+
+    private Item<T> withResidency(Item<T> item, Residency residency) {
+        if (!residency.restricts() || !(item.spec() instanceof ObjectNode spec)) {
+            return item;
+        }
+        ObjectNode keys = spec.deepCopy().setAll((ObjectNode) Json.tree(ResidencyKeys.write(residency)));
+        return new Item<>(item.name(), keys, item.status(), Specs.version(keys));
     }
 
     private void require(Request request, Resource.Use use, String name) {
@@ -86,7 +110,7 @@ public final class ResourceHandler<S, T> {
                                 : resource.describe(request, more ? names.subList(0, size) : names))
                         .stream()
                                 .sorted(Comparator.comparing(Item::name))
-                                .map(item -> visible(user, item, schema))
+                                .map(item -> visible(user, withResidency(item, residencyOf(item.name())), schema))
                                 .toList(),
                 more ? names.get(size - 1) : "");
     }
@@ -105,7 +129,10 @@ public final class ResourceHandler<S, T> {
     }
 
     private Item<T> observe(Request request, String name, S spec) {
-        return visible(request.user(), kind.item(name, spec, resource.status(request, name)), kind.schema());
+        return visible(
+                request.user(),
+                withResidency(kind.item(name, spec, resource.status(request, name)), residencyOf(name)),
+                kind.schema());
     }
 
     /** With {@code ?dry-run} it only checks the request. */
@@ -116,9 +143,10 @@ public final class ResourceHandler<S, T> {
             if (http.parameter("dry-run")
                     .filter(value -> !value.equals("false"))
                     .isPresent()) {
+                Change<S> planned = plan(request, name, settings, http);
                 return visible(
                         request.user(),
-                        kind.item(name, plan(request, name, settings, http).wanted(), null),
+                        withResidency(kind.item(name, planned.wanted(), null), planned.residency()),
                         kind.schema());
             }
             try (ClusterLocks.Lock _ = resource.changesWhileFull() ? lockIfPossible(name) : lock(name)) {
@@ -144,7 +172,9 @@ public final class ResourceHandler<S, T> {
         }
         http.header("if-match").map(tag -> tag.replace("\"", "")).ifPresent(tag -> {
             S spec = current.orElseThrow(() -> Refusal.notFound(kind.noun(), name));
-            if (!tag.equals("*") && !tag.equals(kind.item(name, spec, null).version())) {
+            if (!tag.equals("*")
+                    && !tag.equals(withResidency(kind.item(name, spec, null), residencyOf(name))
+                            .version())) {
                 throw new Refusal(
                         Refusal.Code.CHANGED,
                         "The " + kind.label(name) + " was changed meanwhile: read it, and try again.");
@@ -161,17 +191,39 @@ public final class ResourceHandler<S, T> {
             });
         }
         Declaration declaration = current.map(spec -> declareUpdate(name, settings, kind.keys(spec)))
-                .orElseGet(() -> Declaration.ofNew(node.cluster(), name, settings));
+                .orElseGet(() -> declareNew(name, settings));
         S wanted = resource.complete(kind.parse(declaration), current);
-        Change<S> change = new Change<>(name, current, wanted, Declaration.isPlaced(settings), Set.of(), Set.of());
-        current.ifPresentOrElse(
-                spec -> InvalidConfigException.throwIfAny(kind.conflicts(spec, wanted).entrySet().stream()
-                        .map(each -> InvalidConfigException.Problem.at(0, each.getKey(), each.getValue()))
-                        .toList()),
-                () -> resource.quota()
-                        .ifPresent(quota -> Refusal.unless(
-                                quota.used() < quota.max(), "The " + kind.label(name) + " " + quota.exceeded() + ".")));
+        Residency residency = declaration.residency().orThrow();
+        Residency bound =
+                kind.hasResidency() ? node.api().residencyOfApplicationWith(kind.id(name)) : Residency.ANYWHERE;
+        Refusal.unless(
+                residency.isWithin(bound),
+                "Its residency must be within that of its application: " + bound.describe() + ".");
+        Change<S> change = new Change<>(
+                name,
+                current,
+                wanted,
+                Declaration.isPlaced(settings) || residency.restricts(),
+                Set.of(),
+                Set.of(),
+                residency);
+        InvalidConfigException.throwIfAny(conflicts(request, change).entrySet().stream()
+                .map(each -> InvalidConfigException.Problem.at(0, each.getKey(), each.getValue()))
+                .toList());
+        if (current.isEmpty()) {
+            resource.quota()
+                    .ifPresent(quota -> Refusal.unless(
+                            quota.used() < quota.max(), "The " + kind.label(name) + " " + quota.exceeded() + "."));
+        }
         if (hasEffect(change)) {
+            ResidencyTable next = withResidencyOf(change, node.residencies().table());
+            DataFlow.requireAllowed(
+                    Stream.concat(
+                            resource.flows(name, wanted, next),
+                            node.api()
+                                    .flowsAffectedBy(next)
+                                    .filter(flow -> !flow.by().equals(kind.id(name)))),
+                    next);
             resource.check(request, change);
             List<ResourceKind.Port> open = current.map(spec -> kind.ports(declaration.with(kind.keys(spec))))
                     .orElse(List.of());
@@ -184,6 +236,42 @@ public final class ResourceHandler<S, T> {
         return change;
     }
 
+    /** Returns the problems of the keys that the user cannot change in this way, by key. */
+    public Map<String, String> conflicts(Request request, Change<S> change) {
+        Map<String, String> conflicts = new LinkedHashMap<>();
+        change.current().ifPresent(spec -> conflicts.putAll(kind.conflicts(spec, change.wanted())));
+        Residency before = residencyOf(change.name());
+        if (before.equals(change.residency())) {
+            return conflicts;
+        }
+        if (!before.regions().equals(change.residency().regions())) {
+            // Other regions may need another placement.
+            conflicts.keySet().removeAll(Set.of(Declaration.HOME, Declaration.SURVIVE));
+        }
+        String id = kind.id(change.name());
+        String owner = node.residencies().table().ownerOf(id);
+        Denials.ofRoot(request.user())
+                .or(() -> Optional.of("it has the residency of " + owner).filter(_ -> !owner.equals(id)))
+                .or(() -> ResidencyKeys.unknownRegion(change.residency(), before, Declaration.sites(node.cluster())))
+                .ifPresent(problem -> conflicts.put(ResidencyKeys.REGIONS, problem));
+        return conflicts;
+    }
+
+    private ResidencyTable withResidencyOf(Change<S> change, ResidencyTable table) {
+        return change.residency().equals(residencyOf(change.name()))
+                ? table
+                : table.with(kind.id(change.name()), change.residency(), kind.residencyParts(change.name()));
+    }
+
+    /** A name keeps its residency if a client has deleted the resource through its own protocol. */
+    private Declaration declareNew(String name, Map<String, Object> settings) {
+        Map<String, Object> all = new LinkedHashMap<>(settings);
+        if (!all.containsKey(ResidencyKeys.REGIONS)) {
+            ResidencyKeys.write(residencyOf(name)).forEach(all::putIfAbsent);
+        }
+        return Declaration.ofNew(node.cluster(), name, all);
+    }
+
     private boolean hasEffect(Change<S> change) {
         return isNeeded(change) || kind.appliesUnchanged(change.wanted());
     }
@@ -194,10 +282,18 @@ public final class ResourceHandler<S, T> {
                 current.getOrDefault(Declaration.HOME, "").toString(),
                 Survival.parse(current.getOrDefault(Declaration.SURVIVE, Survival.NONE.word())
                         .toString()));
-        return new Declaration(name, settings, placement, Declaration.sites(node.cluster()), false);
+        // A request that names the regions states the whole residency.
+        Residency inherited = settings.containsKey(ResidencyKeys.REGIONS)
+                ? Residency.in(residencyOf(name).regions())
+                : residencyOf(name);
+        return new Declaration(name, settings, placement.within(inherited), Declaration.sites(node.cluster()), false);
     }
 
     public boolean isNeeded(Change<S> change) {
+        return changesSpec(change) || !change.residency().equals(residencyOf(change.name()));
+    }
+
+    private boolean changesSpec(Change<S> change) {
         return !isSame(change.current(), Optional.of(change.wanted()));
     }
 
@@ -209,10 +305,20 @@ public final class ResourceHandler<S, T> {
     public void apply(Request request, Change<S> change) {
         try (ClusterLocks.Lock _ = lock(change.name())) {
             Optional<S> current = resource.find(change.name());
-            Change<S> fresh =
-                    new Change<>(change.name(), current, change.wanted(), true, change.declared(), change.accounts());
+            Change<S> fresh = new Change<>(
+                    change.name(),
+                    current,
+                    change.wanted(),
+                    true,
+                    change.declared(),
+                    change.accounts(),
+                    change.residency());
             if (isNeeded(fresh)) {
-                Refusal.unless(isSame(current, change.current()), "It was changed meanwhile.");
+                Refusal.unless(
+                        isSame(current, change.current())
+                                && (request.user().isUnlimited()
+                                        || change.residency().equals(residencyOf(change.name()))),
+                        "It was changed meanwhile.");
                 var _ = execute(request, fresh);
                 var _ = await(change.name(), found -> isSame(found, Optional.of(change.wanted())));
             }
@@ -225,14 +331,20 @@ public final class ResourceHandler<S, T> {
     }
 
     private S execute(Request request, Change<S> change) {
-        audited(
-                request,
-                change.current().isEmpty() ? "create" : "set",
-                change.name(),
-                () -> resource.apply(request, change));
+        audited(request, change.current().isEmpty() ? "create" : "set", change.name(), () -> {
+            if (!change.residency().equals(residencyOf(change.name()))) {
+                node.residencies()
+                        .set(
+                                kind.id(change.name()),
+                                change.residency(),
+                                kind.residencyParts(change.name()),
+                                change.current().isPresent());
+            }
+            resource.apply(request, change);
+        });
         return await(
                         change.name(),
-                        found -> found.isPresent() && !(isNeeded(change) && isSame(found, change.current())))
+                        found -> found.isPresent() && !(changesSpec(change) && isSame(found, change.current())))
                 .orElseThrow();
     }
 
@@ -240,6 +352,8 @@ public final class ResourceHandler<S, T> {
         require(request, Resource.Use.DELETE, name);
         try (ClusterLocks.Lock _ = lockForDeletion(name, http.header("if-match").isPresent())) {
             if (requireVersion(name, http).isEmpty()) {
+                // A failed creation, or a deletion through its own protocol, leaves its residency behind.
+                forgetResidency(request, name);
                 throw Refusal.notFound(kind.noun(), name);
             }
             executeDeletion(request, name);
@@ -271,6 +385,14 @@ public final class ResourceHandler<S, T> {
     private void executeDeletion(Request request, String name) {
         audited(request, "delete", name, () -> resource.delete(request, name));
         var _ = await(name, Optional::isEmpty);
+        forgetResidency(request, name);
+    }
+
+    /** Other users could otherwise remove a residency by creating the resource again. */
+    private void forgetResidency(Request request, String name) {
+        if (request.user().isUnlimited()) {
+            node.residencies().delete(kind.id(name));
+        }
     }
 
     private void audited(Request request, String verb, String name, Runnable work) {

@@ -171,6 +171,16 @@ public abstract class ResourceKind<S, T> {
         return List.of();
     }
 
+    /** Returns whether its resources take the {@link ResidencyKeys}. Those are stored apart from the spec. */
+    public boolean hasResidency() {
+        return false;
+    }
+
+    /** Returns the ids that share the resource's residency; one that ends with {@code *} is a prefix. */
+    public List<String> residencyParts(String name) {
+        return parts(name);
+    }
+
     /** Returns what an application's role may do with the resource, such as {@code readwrite topic orders}. */
     public List<String> grants(String name) {
         return List.of();

@@ -4,15 +4,19 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 import meridian.cluster.Survival;
 import meridian.cluster.VoterPlacement;
 import meridian.component.Component;
 import meridian.component.api.Declaration;
 import meridian.component.api.Releases;
+import meridian.component.api.ResidencyKeys;
 import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Json;
@@ -32,7 +36,9 @@ public final class ApplicationFile {
                 Declaration.require(text.matches("[a-z][a-z0-9-]{0,25}"), "is not a name");
                 return text;
             });
-    private static final Set<String> PLACEMENT_KEYS = Set.of(Declaration.HOME, Declaration.SURVIVE, "regions");
+    private static final Set<String> PLACEMENT_KEYS = Stream.concat(
+                    Stream.of(Declaration.HOME, Declaration.SURVIVE, "regions"), ResidencyKeys.ALL.stream())
+            .collect(Collectors.toUnmodifiableSet());
 
     private final Map<String, Object> content;
     private final List<Site> sites;
@@ -43,7 +49,7 @@ public final class ApplicationFile {
     private final boolean hasValidName;
     private final boolean hasValidPlacement;
 
-    private record Header(String name, Optional<String> home, Optional<Survival> survival) {
+    private record Header(String name, Optional<String> home, Optional<Survival> survival, Residency residency) {
         static Header read(Fields fields, List<ResourceKind<?, ?>> kinds) {
             // Listed here so that a misspelled section gets a suggestion.
             kinds.forEach(kind -> kind.sections().forEach(section -> fields.optional(section, Kinds.TEXT, "")));
@@ -56,7 +62,8 @@ public final class ApplicationFile {
                     fields.optional(
                             Declaration.SURVIVE,
                             Declaration.SURVIVAL,
-                            "The failure that it survives (default: as it is, or at first the best)."));
+                            "The failure that it survives (default: as it is, or at first the best)."),
+                    ResidencyKeys.read(fields, Residency.ANYWHERE));
         }
     }
 
@@ -84,21 +91,33 @@ public final class ApplicationFile {
         problems.attempt(List.of(), excerpt, given::orThrow);
         this.name = String.valueOf(top.get("name"));
         Optional<Application> current = inventory.find(name);
+        Residency residency = given.isValid(ResidencyKeys.REGIONS) ? given.value().residency : Residency.ANYWHERE;
         String home =
-                given.value().home.or(() -> current.map(Application::home)).orElse(region);
+                given.value().home.or(() -> current.map(Application::home)).orElse(residency.home(region));
         this.placement = singleNode || !given.isValid(Declaration.HOME)
                 ? new VoterPlacement(sites.getFirst().region(), Survival.NONE)
                 : new VoterPlacement(
-                        home,
-                        given.value()
-                                .survival
-                                .or(() -> current.map(each -> Survival.parse(each.survive())))
-                                .orElse(bestSurvival(home, sites)));
+                                home,
+                                given.value()
+                                        .survival
+                                        .or(() -> current.map(each -> Survival.parse(each.survive())))
+                                        .orElse(
+                                                residency.restricts() && sites.size() > 1
+                                                        ? Survival.defaultFor(sites, residency)
+                                                        : bestSurvival(home, sites)))
+                        .within(residency);
+        if (top.containsKey(ResidencyKeys.REGIONS)
+                && Objects.requireNonNullElse(top.get(ResidencyKeys.REGIONS), List.of())
+                        .equals(List.of())) {
+            problems.add(List.of(ResidencyKeys.REGIONS), "name at least one region, or write anywhere");
+        }
         Optional<String> lack = placement.lack(sites);
         lack.ifPresent(problem -> problems.add(List.of(Declaration.keyAtFault(placement, sites)), problem));
         this.hasValidName = given.isValid("name");
-        this.hasValidPlacement =
-                lack.isEmpty() && given.isValid(Declaration.HOME) && given.isValid(Declaration.SURVIVE);
+        this.hasValidPlacement = lack.isEmpty()
+                && given.isValid(Declaration.HOME)
+                && given.isValid(Declaration.SURVIVE)
+                && given.isValid(ResidencyKeys.REGIONS);
         if (hasValidName && current.isEmpty()) {
             inventory
                     .sharingPrefixWith(name)
@@ -160,6 +179,15 @@ public final class ApplicationFile {
 
     String name() {
         return name;
+    }
+
+    Residency residency() {
+        return placement.residency();
+    }
+
+    /** Returns whether the application has the key {@code residency}, and it is not ignored. */
+    boolean statesResidency() {
+        return !singleNode && content.get(ResidencyKeys.REGIONS) != null;
     }
 
     FileProblems problems() {

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
 import meridian.cluster.JsonRow;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.SystemState;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -83,6 +84,7 @@ public final class Applications implements AutoCloseable {
         this.ports = new PortCheck(node, config);
         node.api().checkPortsWith((wanted, open) -> new DeclaredPorts(ports).add(wanted.path(), wanted, open));
         this.row = inventoryRow(node.state());
+        node.api().findApplicationsWith(id -> inventory().otherOwner("", id));
     }
 
     private static JsonRow<Application[]> inventoryRow(SystemState state) {
@@ -116,11 +118,13 @@ public final class Applications implements AutoCloseable {
                                 .toArray(Application[]::new));
 
         Endpoints deployers = node.api().forUsersOf(Releases.PERMISSION);
-        deployers.read(
-                ApplicationApi.DIFF,
-                (request, file) -> plan(request, parse(request, file.text(), false)).changes().stream()
-                        .flatMap(ResourceChange::differences)
-                        .toArray(ApplicationApi.Difference[]::new));
+        deployers.read(ApplicationApi.DIFF, (request, file) -> {
+            ApplyPlan plan = plan(request, parse(request, file.text(), false));
+            return Stream.concat(
+                            plan.residency().differences(),
+                            plan.changes().stream().flatMap(ResourceChange::differences))
+                    .toArray(ApplicationApi.Difference[]::new);
+        });
         deployers.audited(ApplicationApi.APPLY, this::apply);
         deployers.read(ApplicationApi.RUNS, (request, name) -> {
             request.require(Releases.PERMISSION, Action.READ, name);
@@ -272,6 +276,7 @@ public final class Applications implements AutoCloseable {
             row.put(txn, Inventory.of(row.get(txn)).without(name));
             runsOf(name).delete(txn);
         });
+        node.residencies().delete(ResidencyTable.APPLICATIONS + name);
     }
 
     private List<Step> steps(ApplyPlan plan, Request request, ApplicationApi.Apply options) {
@@ -289,6 +294,12 @@ public final class Applications implements AutoCloseable {
                 .flatMap(ApplicationApi.Difference::lines)
                 .toList();
         List<Step> steps = new ArrayList<>();
+        if (plan.residency().isNeeded()) {
+            steps.add(Step.of(
+                    ApplicationApi.Verb.UPDATE,
+                    plan.residency().label(),
+                    _ -> plan.residency().apply()));
+        }
         for (ResourceChange<?> change : plan.changes()) {
             String label = change.label();
             if (change.deletesData() && !options.deleteData()) {

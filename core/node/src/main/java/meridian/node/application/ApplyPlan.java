@@ -12,6 +12,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import meridian.cluster.Residency;
 import meridian.component.NodeContext;
 import meridian.component.api.Change;
 import meridian.component.api.Declaration;
@@ -31,6 +32,7 @@ final class ApplyPlan {
     private final Inventory inventory;
     private final Application application;
     private final DeclaredPorts ports;
+    private final ResidencyPlan residency;
     private final Map<Resource<?, ?>, List<String>> created = new LinkedHashMap<>();
     private final Map<String, String> wholeByPart = new HashMap<>();
     private final List<ResourceChange<?>> declared = new ArrayList<>();
@@ -54,6 +56,7 @@ final class ApplyPlan {
         this.inventory = inventory;
         this.application = file.application(ids);
         this.ports = ports;
+        this.residency = new ResidencyPlan(file, node);
         Set<String> known = new HashSet<>(ids);
         inventory.applications().forEach(each -> known.addAll(each.resources()));
         sections.keySet()
@@ -75,8 +78,15 @@ final class ApplyPlan {
         });
         // Last, because a component that the comparison has started may have created a space.
         created.forEach(this::checkQuota);
+        if (file.hasValidName()) {
+            residency.check(request, declared, removed);
+        }
         file.problems().throwIfAny();
         AccountResource.requireNoOtherPermissions(node.access().state(), application.name());
+    }
+
+    ResidencyPlan residency() {
+        return residency;
     }
 
     Application application() {
@@ -107,8 +117,8 @@ final class ApplyPlan {
         ResourceKind<S, ?> kind = handler.kind();
         Resource<S, ?> resource = handler.resource();
         undeclared(kind)
-                .forEach(name ->
-                        removed.add(new ResourceChange<>(handler, name, resource.find(name), Optional.empty(), true)));
+                .forEach(name -> removed.add(new ResourceChange<>(
+                        handler, name, resource.find(name), Optional.empty(), true, Residency.ANYWHERE)));
         for (Declaration each : declarations) {
             List<String> path = ApplicationFile.path(kind, each.name());
             Optional<String> nameProblem = kind.nameProblem(each.name());
@@ -122,7 +132,8 @@ final class ApplyPlan {
                         current,
                         parsed.map(spec -> resource.complete(spec, current)),
                         kind.content() == ResourceKind.Content.RELEASE
-                                || inventory.resourcesOf(application.name()).contains(kind.id(each.name())));
+                                || inventory.resourcesOf(application.name()).contains(kind.id(each.name())),
+                        residency.of(handler, each));
                 Optional<String> denial = change.denial(request.user());
                 if (denial.isPresent()) {
                     file.problems().add(path, denial.get());
@@ -182,13 +193,11 @@ final class ApplyPlan {
     }
 
     private <S> S check(List<String> path, ResourceChange<S> difference, S wanted) {
-        difference
-                .current()
-                .ifPresent(current -> difference
-                        .kind()
-                        .conflicts(current, wanted)
-                        .forEach((key, problem) -> file.problems().add(YamlTree.append(path, key), problem)));
         Change<S> change = difference.to(wanted, application);
+        difference
+                .handler()
+                .conflicts(request, change)
+                .forEach((key, problem) -> file.problems().add(YamlTree.append(path, key), problem));
         if (difference.handler().isNeeded(change)) {
             difference.handler().resource().check(request, change);
         }

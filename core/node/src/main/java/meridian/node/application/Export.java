@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
 import meridian.component.api.Declaration;
+import meridian.component.api.ResidencyKeys;
 import meridian.component.api.Resource;
+import meridian.component.api.ResourceHandler;
 import meridian.component.api.ResourceKind;
 import meridian.node.application.ApplicationApi.Application;
 import meridian.server.Refusal;
@@ -24,6 +27,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
         Map<String, Object> file = new LinkedHashMap<>(Map.of("name", name));
         file.put(Declaration.HOME, application.home());
         file.put(Declaration.SURVIVE, application.survive());
+        Map<String, Object> residency = ResidencyKeys.write(node.residencies().of(ResidencyTable.APPLICATIONS + name));
+        file.putAll(residency);
         List<String> implied = AccountKind.defaults(node.report().components(), name);
         List<ResourceKind<?, ?>> kinds = ApplicationFile.kindsOf(node.report().components());
         Set<String> parts = kinds.stream()
@@ -33,13 +38,12 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                         handler.resource().names().stream().flatMap(each -> handler.kind().parts(each).stream()))
                 .collect(Collectors.toSet());
         for (ResourceKind<?, ?> kind : kinds) {
-            Map<String, Map<String, Object>> resources = node.api()
-                    .find(kind)
-                    .map(handler -> read(handler.resource(), parts))
-                    .orElse(Map.of());
+            Map<String, Map<String, Object>> resources =
+                    node.api().find(kind).map(handler -> read(handler, parts)).orElse(Map.of());
             resources.forEach((resource, keys) -> {
                 keys.remove(Declaration.HOME, application.home());
                 keys.remove(Declaration.SURVIVE, application.survive());
+                residency.forEach(keys::remove);
                 implied.addAll(kind.grants(resource));
             });
             if (kind.content() == ResourceKind.Content.RELEASE) {
@@ -74,7 +78,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 wanted.name(), home, ApplicationFile.bestSurvival(home, sites).word(), Set.of());
     }
 
-    private <S> Map<String, Map<String, Object>> read(Resource<S, ?> resource, Set<String> parts) {
+    private <S> Map<String, Map<String, Object>> read(ResourceHandler<S, ?> handler, Set<String> parts) {
+        Resource<S, ?> resource = handler.resource();
         ResourceKind<S, ?> kind = resource.kind();
         Stream<String> names = wanted.all()
                 ? resource.names().stream()
@@ -86,7 +91,8 @@ record Export(NodeContext node, Inventory inventory, ApplicationApi.Export wante
                 : ApplyPlan.namesOf(kind, inventory.resourcesOf(wanted.name()));
         Map<String, Map<String, Object>> found = new TreeMap<>();
         names.filter(name -> !kind.isSingle() || name.equals(wanted.name()))
-                .forEach(name -> resource.find(name).ifPresent(spec -> found.put(name, kind.keys(spec))));
+                .forEach(name -> resource.find(name)
+                        .ifPresent(spec -> found.put(name, handler.keys(spec, handler.residencyOf(name)))));
         return found;
     }
 }

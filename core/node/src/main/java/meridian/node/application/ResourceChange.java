@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.base.Poll;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
 import meridian.component.api.Change;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Releases;
 import meridian.component.api.Request;
 import meridian.component.api.Resource;
@@ -32,7 +35,12 @@ import org.jspecify.annotations.Nullable;
  * @param owned whether it belongs to the application already
  */
 record ResourceChange<S>(
-        ResourceHandler<S, ?> handler, String name, Optional<S> current, Optional<S> wanted, boolean owned) {
+        ResourceHandler<S, ?> handler,
+        String name,
+        Optional<S> current,
+        Optional<S> wanted,
+        boolean owned,
+        Residency residency) {
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(5);
 
     ResourceKind<S, ?> kind() {
@@ -52,7 +60,15 @@ record ResourceChange<S>(
     }
 
     boolean isNeeded() {
-        return !handler.isSame(current, wanted);
+        return !handler.isSame(current, wanted) || changesResidency();
+    }
+
+    boolean changesResidency() {
+        return wanted.isPresent() && !residency.equals(handler.residencyOf(name));
+    }
+
+    Stream<DataFlow> flows(ResidencyTable table) {
+        return wanted.stream().flatMap(spec -> handler.resource().flows(name, spec, table));
     }
 
     boolean isRelease() {
@@ -88,14 +104,21 @@ record ResourceChange<S>(
         return current.isEmpty() ? Verb.CREATE : Verb.UPDATE;
     }
 
-    Stream<Difference> differences() {
-        List<String> before = flatten(List.of(), currentKeys()).toList();
-        List<String> after =
-                flatten(List.of(), wanted.map(kind()::keys).orElse(Map.of())).toList();
-        List<String> values = Stream.concat(
+    /** Returns the values that are removed, after a minus, and those that are added, after a plus. */
+    static List<String> compare(Map<String, Object> old, Map<String, Object> next) {
+        List<String> before = flatten(List.of(), old).toList();
+        List<String> after = flatten(List.of(), next).toList();
+        return Stream.concat(
                         before.stream().filter(line -> !after.contains(line)).map(line -> "- " + line),
                         after.stream().filter(line -> !before.contains(line)).map(line -> "+ " + line))
                 .toList();
+    }
+
+    Stream<Difference> differences() {
+        List<String> values = compare(
+                current.map(spec -> handler.keys(spec, handler.residencyOf(name)))
+                        .orElse(Map.of()),
+                wanted.map(spec -> handler.keys(spec, residency)).orElse(Map.of()));
         return Stream.concat(
                 Stream.of(new Difference(Verb.ADOPT, id(), label(), false, List.of()))
                         .filter(_ -> adopts()),
@@ -126,7 +149,8 @@ record ResourceChange<S>(
                 spec,
                 true,
                 application.resources(),
-                Set.of(ApplicationFile.accountOf(application.name())));
+                Set.of(ApplicationFile.accountOf(application.name())),
+                residency);
     }
 
     /** See {@link Releases#release}. */

@@ -101,8 +101,11 @@ public abstract class SpaceCommand extends RemoteCommand {
                     names(survey, group -> group.leaderRegion().equals(Optional.of(name))),
                     names(
                             survey,
-                            group ->
-                                    group.spareVoters() >= 0 && !group.canLose().contains(name)));
+                            group -> group.spareVoters() >= 0
+                                    && !group.canLose().contains(name)
+                                    && group.replicas().stream()
+                                            .anyMatch(
+                                                    replica -> replica.region().equals(name))));
         }
 
         private static String names(Survey survey, Predicate<GroupStatus> wanted) {

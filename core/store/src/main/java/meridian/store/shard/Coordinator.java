@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import meridian.base.Bytes;
 import meridian.base.Invariant;
 import meridian.base.Urgency;
 import meridian.store.Freshness;
@@ -111,7 +113,7 @@ final class Coordinator {
         this.plan = plan;
     }
 
-    CompletableFuture<Reply<TransactionResult>> run(Urgency urgency, Optional<String> outboxRefusal) {
+    CompletableFuture<Reply<TransactionResult>> run(Urgency urgency, Function<Bytes, Optional<String>> outboxRefusal) {
         if (plan.refusal().isPresent()) {
             return Replies.refused(plan.refusal().get());
         }
@@ -130,7 +132,7 @@ final class Coordinator {
     }
 
     static Optional<Reply<TransactionResult>> refusal(
-            Layout.Keyspace space, Transaction part, Call call, Optional<String> outboxRefusal) {
+            Layout.Keyspace space, Transaction part, Call call, Function<Bytes, Optional<String>> outboxRefusal) {
         return call.router.isFull(space) && TransactionCheck.putBytes(part) > 0
                 ? Optional.of(new Reply.Refused<>(new StoreError.NoSpace(space.quotaBytes(), space.quotaBytes())))
                 : RequestCheck.invalidPut(part, call.caller, outboxRefusal).map(Replies::invalid);

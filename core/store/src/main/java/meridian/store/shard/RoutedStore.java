@@ -68,7 +68,7 @@ public final class RoutedStore implements Store {
             StoreConfig config,
             RequestCheck check,
             Supplier<Access> access,
-            AtomicReference<Optional<String>> outboxRefusal) {}
+            AtomicReference<Function<Bytes, Optional<String>>> outboxRefusal) {}
 
     /** @param access users and roles for the space's keys, as far as this node knows them */
     public RoutedStore(Router router, Layout.Keyspace space, StoreConfig config, Supplier<Access> access) {
@@ -79,7 +79,7 @@ public final class RoutedStore implements Store {
                         config,
                         new RequestCheck(config.requests()),
                         access,
-                        new AtomicReference<>(Optional.empty())),
+                        new AtomicReference<>(_ -> Optional.empty())),
                 Caller.NODE,
                 () -> false);
     }
@@ -238,7 +238,7 @@ public final class RoutedStore implements Store {
                                     && freshness.equals(Freshness.LINEARIZABLE)) {
                                 return new Coordinator(
                                                 call, new Plan(call, space, Transaction.of(new Operation.Read(query))))
-                                        .run(Urgency.AT_ONCE, Optional.empty())
+                                        .run(Urgency.AT_ONCE, _ -> Optional.empty())
                                         .thenApply(reply -> RangeReads.fresh(reply.map(done ->
                                                 (Result.Read) done.results().getFirst())));
                             }
@@ -292,9 +292,9 @@ public final class RoutedStore implements Store {
     }
 
     @Override
-    public void closeOutbox(String reason) {
+    public void guardOutbox(Function<Bytes, Optional<String>> refusal) {
         require(StoreAuthorizer::admin);
-        shared.outboxRefusal.set(Optional.of(reason));
+        shared.outboxRefusal.set(refusal);
     }
 
     /** Shards are compacted independently, so in a sharded space it is no error to repeat a compaction. */

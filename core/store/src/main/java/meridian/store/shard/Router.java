@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Backoff;
 import meridian.base.Bytes;
@@ -55,6 +56,7 @@ public final class Router implements AutoCloseable {
     private volatile Map<Integer, GroupReport> leaders = Map.of();
     private volatile Map<NodeId, Duration> roundTrips = Map.of();
     private volatile boolean diskFull;
+    volatile Function<String, Optional<String>> spaceRefusal = _ -> Optional.empty();
     private volatile boolean closed;
 
     /** The part of a range that is in one group. */
@@ -240,5 +242,10 @@ public final class Router implements AutoCloseable {
         List.copyOf(pauses).forEach(Runnable::run);
         clients.values().forEach(GroupClient::close);
         threads.close();
+    }
+
+    /** From now on a request cannot name the keys of another space for which the function returns a reason. */
+    public void refuseSpaces(Function<String, Optional<String>> refusal) {
+        spaceRefusal = refusal;
     }
 }

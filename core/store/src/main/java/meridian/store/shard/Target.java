@@ -45,6 +45,9 @@ record Target(Layout.Keyspace space, KeyRange range, Bytes prefix) {
             throw new NotSupported(
                     "a key below " + OTHER_SPACES.toUtf8() + " must continue with NAME/ of another Raft space");
         }
+        call.router.spaceRefusal.apply(space.name()).ifPresent(reason -> {
+            throw new NotSupported(reason);
+        });
         if (space.number() == home.number()) {
             throw new NotSupported(
                     "a key of space " + home.name() + " itself is named without " + OTHER_SPACES.toUtf8());

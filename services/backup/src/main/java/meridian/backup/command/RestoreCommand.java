@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.backup.RestoreSource;
 import meridian.backup.ShardRestore;
 import meridian.backup.repository.Backup;
@@ -114,13 +115,22 @@ final class RestoreCommand extends LocationCommand {
             }
         }
         verify(repository, skipVerify ? List.of() : sharded);
-        if (others.isEmpty() && sharded.isEmpty()) {
+        List<String> regions = manifest.included().stream()
+                .flatMap(item -> Stream.ofNullable(item.elsewhere()))
+                .map(Manifest.Elsewhere::region)
+                .distinct()
+                .toList();
+        if (!regions.isEmpty()) {
+            screen.remark("The items with a residency are restored from the nodes' backup.regions: "
+                    + Formats.list(regions) + ".");
+        }
+        if (others.isEmpty() && sharded.isEmpty() && regions.isEmpty()) {
             return Map.of();
         }
         screen.remark("When the nodes start they fetch " + Formats.count(others.size() + sharded.size(), "more item")
                 + " from " + location().url() + ", which they must be able to read.");
         byte[] source = RestoreSource.JSON.encode().apply(RestoreSource.of(backup, location(), keys));
-        return sharded.isEmpty()
+        return sharded.isEmpty() && regions.isEmpty()
                 ? Map.of(PendingRestore.FILE, source)
                 : Map.of(PendingRestore.FILE, source, ShardRestore.FILE, source);
     }

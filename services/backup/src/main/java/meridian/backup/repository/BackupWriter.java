@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public final class BackupWriter implements AutoCloseable {
     private final Map<Long, Long> used = new HashMap<>();
     private long fullMillis;
     private long uploadedBytes;
+    private BiFunction<BackupSource, BackupSource.Items, BackupSource.Items> routing = (_, own) -> own;
 
     /** Observes the progress of a backup. Its methods may block to limit the rate, or throw to cancel the backup. */
     public interface Listener {
@@ -119,7 +121,26 @@ public final class BackupWriter implements AutoCloseable {
 
     /** Writes the items of a source, or throws. */
     public void add(BackupSource source) throws InterruptedException, ExecutionException {
-        source.backUp(new BackupSource.Items() {
+        source.backUp(routing.apply(source, itemsOf(source)));
+    }
+
+    /** Lets a function send some items of each source to other writers. */
+    public void routeWith(BiFunction<BackupSource, BackupSource.Items, BackupSource.Items> function) {
+        routing = function;
+    }
+
+    /** Lists an item that another writer has written. Items are restored in the order of their sources. */
+    public void list(Manifest.Item item) {
+        items.add(item);
+    }
+
+    public Manifest.Item lastItem() {
+        return items.getLast();
+    }
+
+    /** Returns the receiver of the source's items. */
+    public BackupSource.Items itemsOf(BackupSource source) {
+        return new BackupSource.Items() {
             @Override
             public BackupSource.Item begin(String name) {
                 listener.begin(source.kind() + " " + name);
@@ -144,9 +165,9 @@ public final class BackupWriter implements AutoCloseable {
 
             private void leaveOut(String name, String reason, boolean failed) {
                 items.add(new Manifest.Item(
-                        source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, "", failed));
+                        source.kind(), name, clock.unixMillis(), 0, "NOT INCLUDED: " + reason, "", failed, null));
             }
-        });
+        };
     }
 
     /** Each node uploads one part at a time. All threads have ended when this returns or throws. */
@@ -254,7 +275,7 @@ public final class BackupWriter implements AutoCloseable {
             Tree tree = close();
             tree.addUsageTo(BackupWriter.this.used);
             items.add(new Manifest.Item(
-                    kind, name, asOfMillis, tree.bytes(), summary, tree.root().text(), false));
+                    kind, name, asOfMillis, tree.bytes(), summary, tree.root().text(), false, null));
         }
     }
 }

@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import meridian.cluster.Residency;
 import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a backup contains.
@@ -24,12 +26,28 @@ public record Manifest(
         Map<Long, Long> packs) {
     static final int FORMAT = 3;
 
+    /** Says that an item's records are at the destination of a region, because of this residency. */
+    public record Elsewhere(String region, Residency residency) {}
+
     /**
      * @param root locates its records; empty if the item is not included
      * @param failed whether it should have been included
      */
     public record Item(
-            String kind, String name, long asOfMillis, long bytes, String summary, String root, boolean failed) {
+            String kind,
+            String name,
+            long asOfMillis,
+            long bytes,
+            String summary,
+            String root,
+            boolean failed,
+            @Nullable Elsewhere elsewhere) {
+        /** Returns its entry in the manifest of the main destination. */
+        public Item at(Elsewhere place) {
+            return new Item(
+                    kind, name, asOfMillis, bytes, summary + "; stored in " + place.region, root, failed, place);
+        }
+
         public String title() {
             return kind + " " + name;
         }
@@ -50,12 +68,18 @@ public record Manifest(
         return values.allMatch(Objects::nonNull);
     }
 
+    /** Returns the items whose records are at this destination. */
     public List<Item> stored() {
+        return included().stream().filter(item -> item.elsewhere == null).toList();
+    }
+
+    /** Returns the items whose records are at this destination or at that of a region. */
+    public List<Item> included() {
         return items.stream().filter(item -> !item.root.isEmpty()).toList();
     }
 
     public Item item(String kind, String name) {
-        return stored().stream()
+        return included().stream()
                 .filter(each -> each.kind.equals(kind) && each.name.equals(name))
                 .findFirst()
                 .orElseThrow(

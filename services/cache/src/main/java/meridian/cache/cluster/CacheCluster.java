@@ -7,10 +7,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
@@ -31,6 +33,8 @@ import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.ResourceImpact;
+import meridian.net.GroupTransport;
+import meridian.net.Transport;
 import meridian.server.Tasks;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +51,7 @@ public final class CacheCluster {
     private final Map<Integer, CompletableFuture<Void>> polls = new HashMap<>();
 
     private long commandsAtLastPoll;
+    private volatile List<ApplicationCache> applications = List.of();
 
     /**
      * Dependencies of all client handlers.
@@ -67,6 +72,7 @@ public final class CacheCluster {
     private record Shards(
             Mode mode,
             ShardAgent agent,
+            Broadcast broadcast,
             ForwardingProxy relay,
             List<ShardRole> shards,
             Runnable save,
@@ -97,7 +103,12 @@ public final class CacheCluster {
      *
      * @param ready whether users and roles are known; no client is served before
      */
-    public record Surroundings(NodeContext context, Path folder, CacheThreads threads, BooleanSupplier ready) {}
+    public record Surroundings(
+            NodeContext context, Path folder, CacheThreads threads, BooleanSupplier ready, CacheScope scope) {
+        Transport links() {
+            return scope.suffix().isEmpty() ? context.links() : new GroupTransport(context.links(), scope.suffix());
+        }
+    }
 
     /**
      * Placement settings.
@@ -140,17 +151,17 @@ public final class CacheCluster {
             Around around, List<Cache> caches, Layout layout, Surroundings node, Optional<PersistentCache> persistent) {
         CacheThreads threads = node.threads();
         PollTimer timer = new PollTimer(threads.control());
-        ForwardingProxy relay = new ForwardingProxy(node.context().links(), threads, caches, around);
+        ForwardingProxy relay = new ForwardingProxy(node.links(), threads, caches, around);
         Roles roles = persistent
                 .map(each -> persistentRoles(each, node, relay))
                 .orElseGet(() -> inMemoryRoles(caches, layout, node, relay));
         List<ShardRole> shards = roles.shards;
         ShardAgent agent = new ShardAgent(node, layout, shards, timer);
-        Broadcast broadcast = new Broadcast(node.context().links(), threads.of(0), agent, shards.getFirst());
+        Broadcast broadcast = new Broadcast(node.links(), threads.of(0), agent, shards.getFirst());
         Map<EventLoop, DurableKeys> durable = new HashMap<>();
         for (int i = 0; i < caches.size(); i++) {
             int shard = i;
-            caches.get(i).know(new Known(agent, node.context().links().self().name(), i));
+            caches.get(i).know(new Known(agent, node.links().self().name(), i));
             caches.get(i).broadcast((channel, text) -> broadcast.publish(shard, channel, text));
             if (!layout.durable().isEmpty()) {
                 DurableKeys keys = durable.computeIfAbsent(
@@ -176,6 +187,7 @@ public final class CacheCluster {
                 new Shards(
                         layout.mode(),
                         agent,
+                        broadcast,
                         relay,
                         shards,
                         roles.save,
@@ -184,7 +196,7 @@ public final class CacheCluster {
                         persistent.map(each ->
                                 each.backupSource(shard -> shards.get(shard).primary()))));
         agent.start(cacheCluster::use);
-        cacheCluster.firstUse.thenRun(new ShardController(node.context(), layout, agent)::start);
+        cacheCluster.firstUse.thenRun(new ShardController(node.context(), node.scope(), layout, agent)::start);
         if (layout.startsAtOnce() || caches.size() > 1 || persistent.isPresent()) {
             cacheCluster.use();
         }
@@ -197,7 +209,7 @@ public final class CacheCluster {
         return new Roles(
                 IntStream.range(0, cache.shards().size())
                         .<ShardRole>mapToObj(i -> new PersistentRole(
-                                i, cache.shards().get(i), node.context().links().self(), relay))
+                                i, cache.shards().get(i), node.links().self(), relay))
                         .toList(),
                 cache::close);
     }
@@ -206,22 +218,17 @@ public final class CacheCluster {
         List<LocalShard> shards = new ArrayList<>();
         for (int i = 0; i < caches.size(); i++) {
             shards.add(new LocalShard(
-                    i,
-                    caches.get(i),
-                    layout,
-                    node.context().links(),
-                    node.threads().of(i),
-                    relay));
+                    i, caches.get(i), layout, node.links(), node.threads().of(i), relay));
         }
         List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
-        node.context().links().serve(RegionSync.SERVICE, (from, message) -> {
+        node.links().serve(RegionSync.SERVICE, (from, message) -> {
             ByteReader in = new ByteReader(message);
             int shard = in.number();
             return Tasks.supply(
                     () -> shards.get(shard).receive(from, in), node.threads().of(shard));
         });
         ReplicationReceiver.serve(
-                node.context().links(),
+                node.links(),
                 node.threads(),
                 shards.stream().map(LocalShard::follower).toList());
         return new Roles(
@@ -404,8 +411,43 @@ public final class CacheCluster {
         return caches;
     }
 
+    /** Returns its shards, and those of the applications' caches. */
+    public List<Cache> allCaches() {
+        return Stream.concat(caches.stream(), applications.stream().flatMap(each -> each.cluster().caches.stream()))
+                .toList();
+    }
+
     public Around around() {
         return around;
+    }
+
+    /** Routes the keys of these applications to their own caches from now on. Clients have to reconnect for that. */
+    public void setApplications(List<ApplicationCache> next) {
+        Shards own = Objects.requireNonNull(cluster);
+        next.forEach(each -> threads.run(
+                0,
+                () -> each.cluster()
+                        .caches
+                        .getFirst()
+                        .broadcast((channel, text) -> own.broadcast.publish(caches.size(), channel, text))));
+        applications = next;
+        IntStream.range(0, caches.size())
+                .forEach(shard -> threads.run(shard, () -> {
+                    caches.get(shard)
+                            .clients()
+                            .forEach(client -> client.outlet().close());
+                    own.relay.closeAll(shard);
+                }));
+    }
+
+    /** The node itself gets none, so that it can reach the keys that it has to move. */
+    List<ApplicationCache> applicationsFor(Caller caller) {
+        return caller instanceof Caller.Node ? List.of() : applications;
+    }
+
+    /** Returns whether the shard map has a shard on the node. Any thread may call it. */
+    public boolean isOn(NodeId node) {
+        return cluster != null && cluster.agent.map().shards().stream().anyMatch(shard -> shard.isOn(node.name()));
     }
 
     /** Empty while the client cannot be served. */
@@ -413,7 +455,7 @@ public final class CacheCluster {
         if (!around.rules().isReady()) {
             return Optional.empty();
         }
-        return caches.size() == 1 && !redirects()
+        return caches.size() == 1 && !redirects() && applications.isEmpty()
                 ? open(0, client, caller)
                 : Optional.of(new Router(this, client, caller));
     }

@@ -9,7 +9,6 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import meridian.cache.engine.Command;
-import meridian.cache.engine.Slot;
 
 /** Which shards a command goes to. */
 sealed interface Route {
@@ -30,38 +29,50 @@ sealed interface Route {
     }
 
     /** @param turn a round-robin counter for commands that can run anywhere */
-    static Route of(Command command, byte[][] args, int shards, int turn) {
+    static Route of(Command command, byte[][] args, KeySlots slots, int turn) {
         int[] keys = command.keys().find(args);
         if (keys.length == 0) {
-            return withoutKeys(command, args, shards, turn);
+            return avoidingDownShards(withoutKeys(command, args, slots.listed(), turn), command, slots);
         }
-        OptionalInt slot = slot(args, keys);
+        OptionalInt slot = slot(args, keys, slots);
         if (slot.isPresent()) {
-            return new One(Slot.shard(slot.getAsInt(), shards));
+            return new One(slots.shard(slot.getAsInt()));
         }
         return switch (command.name()) {
-            case "del", "unlink", "exists", "touch" -> split(args, keys, 1, shards, false);
-            case "mget" -> split(args, keys, 1, shards, true);
+            case "del", "unlink", "exists", "touch" -> split(args, keys, 1, slots, false);
+            case "mget" -> split(args, keys, 1, slots, true);
             case "mset" ->
                 args.length % 2 == 0
                         ? new Refused("ERR wrong number of arguments for 'mset' command")
-                        : split(args, keys, 2, shards, false);
+                        : split(args, keys, 2, slots, false);
             default -> new Refused(CROSSES);
         };
     }
 
     /** Empty without keys, or if they are in several slots. */
-    static OptionalInt slot(byte[][] args, int[] keys) {
+    static OptionalInt slot(byte[][] args, int[] keys, KeySlots slots) {
         if (keys.length == 0) {
             return OptionalInt.empty();
         }
-        int slot = Slot.of(args[keys[0]]);
+        int slot = slots.slot(args[keys[0]]);
         for (int i = 1; i < keys.length; i++) {
-            if (Slot.of(args[keys[i]]) != slot) {
+            if (slots.slot(args[keys[i]]) != slot) {
                 return OptionalInt.empty();
             }
         }
         return OptionalInt.of(slot);
+    }
+
+    /** Clients load a missing script again, so loading can skip a shard. The results of other commands would be incomplete. */
+    private static Route avoidingDownShards(Route route, Command command, KeySlots slots) {
+        if (!(route instanceof Several(List<Part> parts, Replies.Merge merge))
+                || parts.stream().noneMatch(part -> slots.isDown(part.shard))) {
+            return route;
+        }
+        return command.name().equals("script")
+                ? new Several(
+                        parts.stream().filter(part -> !slots.isDown(part.shard)).toList(), merge)
+                : new Refused(KeySlots.DOWN);
     }
 
     private static Route withoutKeys(Command command, byte[][] args, int shards, int turn) {
@@ -117,10 +128,10 @@ sealed interface Route {
      * @param step arguments per key, including the key
      * @param list whether each key has an element in the reply
      */
-    private static Route split(byte[][] args, int[] keys, int step, int shards, boolean list) {
+    private static Route split(byte[][] args, int[] keys, int step, KeySlots slots, boolean list) {
         Map<Integer, List<Integer>> byShard = new TreeMap<>();
         for (int i = 0; i < keys.length; i++) {
-            byShard.computeIfAbsent(Slot.shard(Slot.of(args[keys[i]]), shards), _ -> new ArrayList<>())
+            byShard.computeIfAbsent(slots.shard(slots.slot(args[keys[i]])), _ -> new ArrayList<>())
                     .add(i);
         }
         List<Part> parts = new ArrayList<>();

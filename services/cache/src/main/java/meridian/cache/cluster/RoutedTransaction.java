@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.cache.engine.Args;
 import meridian.cache.engine.Command;
-import meridian.cache.engine.Slot;
 
 /**
  * A routed client's WATCH and MULTI state. All keys must be in one slot, so that one shard can run it; commands queued
@@ -22,7 +22,7 @@ final class RoutedTransaction {
     private static final Set<String> ON_ALL_SHARDS =
             Set.of("bgrewriteaof", "config", "dbsize", "flushall", "flushdb", "keys", "randomkey", "scan", "swapdb");
 
-    private final int shards;
+    private final Supplier<KeySlots> slots;
     private final Sender sender;
     private final List<byte[][]> early = new ArrayList<>();
     private long earlyBytes;
@@ -47,8 +47,8 @@ final class RoutedTransaction {
         void send(String line);
     }
 
-    RoutedTransaction(int shards, Sender sender) {
-        this.shards = shards;
+    RoutedTransaction(Supplier<KeySlots> slots, Sender sender) {
+        this.slots = slots;
         this.sender = sender;
     }
 
@@ -80,12 +80,12 @@ final class RoutedTransaction {
 
     /** The first shard if any would do. */
     private int shard() {
-        return Slot.shard(slot != NONE ? slot : Math.max(watched, 0), shards);
+        return slots.get().shard(slot != NONE ? slot : Math.max(watched, 0));
     }
 
     boolean watch(Command command, byte[][] args) {
         Set<Integer> slots = Arrays.stream(command.keys().find(args))
-                .mapToObj(key -> Slot.of(args[key]))
+                .mapToObj(key -> this.slots.get().slot(args[key]))
                 .collect(Collectors.toSet());
         if (open) {
             sender.send("-ERR " + command.name().toUpperCase(Locale.ROOT) + " inside MULTI is not allowed");
@@ -113,7 +113,7 @@ final class RoutedTransaction {
     }
 
     boolean queue(Command command, byte[][] args) {
-        if (shards > 1 && ON_ALL_SHARDS.contains(command.name())) {
+        if (slots.get().listed() > 1 && ON_ALL_SHARDS.contains(command.name())) {
             refuse(command);
             return true;
         }
@@ -125,7 +125,7 @@ final class RoutedTransaction {
             return true;
         }
         for (int key : keys) {
-            int next = Slot.of(args[key]);
+            int next = this.slots.get().slot(args[key]);
             if ((slot != NONE && slot != next) || (watched != NONE && watched != next)) {
                 sender.send("-" + Route.CROSSES);
                 spoiled = true;

@@ -23,6 +23,7 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.ReplyMode;
+import meridian.cache.engine.Slot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +62,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private static final String KEY_EVENTS = "__key";
 
     private final CacheCluster cacheCluster;
+    private final List<ApplicationCache> applications;
     private final Session.Line client;
     private final RequestDecoder decoder;
     private final InputBuffer incoming = new InputBuffer();
@@ -72,6 +74,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private final ClientMemory.Account account;
     private boolean redirects;
     private Caller caller;
+    private KeySlots slots;
     private boolean resp3;
     private ReplyMode replyMode = ReplyMode.ON;
     private byte @Nullable [][] postponed;
@@ -94,8 +97,10 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         this.client = client;
         this.caller = caller;
         this.decoder = new RequestDecoder(cacheCluster.around().requestMax());
-        this.shards = new ShardConnections(cacheCluster, client, this);
-        this.transaction = new RoutedTransaction(shards.size(), this);
+        this.applications = cacheCluster.applicationsFor(caller);
+        this.slots = KeySlots.of(cacheCluster, applications, caller);
+        this.shards = new ShardConnections(() -> slots, client, this);
+        this.transaction = new RoutedTransaction(() -> slots, this);
         this.account = cacheCluster.around().clientMemory().open(this::end, client);
         this.redirects = cacheCluster.redirects();
     }
@@ -309,6 +314,17 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             transaction.corrupt();
             return forward(HOME, args);
         }
+        if (!applications.equals(cacheCluster.applicationsFor(caller))) {
+            // The client reconnects, as whenever a shard moves.
+            closing = true;
+            return true;
+        }
+        Optional<String> refusal = slots.refusal(command, args).filter(_ -> !isUnauthenticated());
+        if (refusal.isPresent()) {
+            transaction.corrupt();
+            send("-" + refusal.get());
+            return true;
+        }
         if (redirects && redirect(command, args)) {
             return true;
         }
@@ -342,9 +358,10 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
 
     /** Returns false if the command is served here. An unauthenticated client is told to log in, and not where keys are. */
     private boolean redirect(Command command, byte[][] args) {
-        OptionalInt slot = Route.slot(args, command.keys().find(args));
-        Optional<String> primary =
-                slot.isPresent() && !isUnauthenticated() ? cacheCluster.elsewhere(slot.getAsInt()) : Optional.empty();
+        OptionalInt slot = Route.slot(args, command.keys().find(args), slots);
+        Optional<String> primary = slot.orElse(Slot.COUNT) < Slot.COUNT && !isUnauthenticated()
+                ? cacheCluster.elsewhere(slot.getAsInt())
+                : Optional.empty();
         primary.ifPresent(address -> {
             transaction.corrupt();
             send("-MOVED " + slot.getAsInt() + " " + address);
@@ -360,7 +377,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     }
 
     private boolean route(Command command, byte[][] args) {
-        switch (Route.of(command, args, shards.size(), ++turn)) {
+        switch (Route.of(command, args, slots, ++turn)) {
             case Route.Refused(String why) -> send("-" + why);
             case Route.One(int shard) -> {
                 if (!canRequest(shard)) {
@@ -428,6 +445,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                     caller = CallerText.parse(
                             line.substring(line.indexOf('\n') + 1).strip());
                 }
+                slots = KeySlots.of(cacheCluster, applications, caller);
                 who.release();
                 held = false;
                 again = true;
@@ -494,7 +512,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             return true;
         }
         // Broadcast tracking needs a session on every shard.
-        return (!options.contains("bcast") || canRequest(IntStream.range(0, shards.size())))
+        return (!options.contains("bcast") || canRequest(IntStream.range(0, slots.listed())))
                 && setSessionState("tracking", args);
     }
 
@@ -505,13 +523,13 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                 topics.meant(name, Arrays.stream(args).skip(1).map(Router::text).toList());
         List<String> keyEvents =
                 named.stream().filter(each -> each.startsWith(KEY_EVENTS)).toList();
-        if (!keyEvents.isEmpty() && !canRequest(IntStream.range(0, shards.size()))) {
+        if (!keyEvents.isEmpty() && !canRequest(IntStream.range(0, slots.listed()))) {
             return false;
         }
         return forwardAlone(args, Math.max(1, named.size()), reply -> {
             if (!Replies.isError(reply)) {
                 topics.apply(name, named);
-                for (int i = HOME + 1; i < shards.size() && !keyEvents.isEmpty(); i++) {
+                for (int i = HOME + 1; i < slots.listed() && !keyEvents.isEmpty(); i++) {
                     repeatOn(
                             i,
                             Stream.concat(Stream.of(name), keyEvents.stream())

@@ -55,6 +55,7 @@ final class ShardAgent {
     private final Store store;
     private final Cluster cluster;
     private final Transport links;
+    private final CacheScope scope;
     private final CacheThreads threads;
     private final PollTimer timer;
     private final Ticker ticker;
@@ -122,6 +123,7 @@ final class ShardAgent {
         this.timer = timer;
         this.ticker = node.context().environment().ticker();
         this.ready = node.ready();
+        this.scope = node.scope();
         this.layout = layout;
         this.region = layout.regions().areApart() ? layout.region() : "";
         this.place = layout.address().toString();
@@ -138,7 +140,7 @@ final class ShardAgent {
     void start(Runnable inUse) {
         links.onDisconnect(timer::activate);
         cluster.onChange((_, _) -> timer.activate());
-        rpc = cluster.rpc(Rpc.Spec.of("cache-placement", Request.class, Response.class), request -> {
+        rpc = cluster.rpc(Rpc.Spec.of("cache-placement" + scope.suffix(), Request.class, Response.class), request -> {
             inUse.run();
             return respond(request);
         });
@@ -255,7 +257,9 @@ final class ShardAgent {
         ShardRole role = shards.get(shard);
         assign(shard, now);
         role.tick(now.members(), replicas());
-        role.cache().settings().share(now.memoryShares());
+        role.cache()
+                .settings()
+                .share(scope.memory().limit(scope.suffix(), shard, role.cache().usedBytes()), now.memoryShares());
         if (role.needsFrequentPolls()) {
             timer.activate();
         }
@@ -273,7 +277,7 @@ final class ShardAgent {
     /** Called several times a second. */
     void poll() {
         Replicator.Status group = store.group();
-        members = cluster.members();
+        members = scope.members(cluster);
         if (hasLeader || group.leader().isPresent()) {
             leaderSeen = ticker.nanos();
         }
@@ -338,6 +342,7 @@ final class ShardAgent {
         }
         List<String> down = members.stream()
                 .filter(member -> !member.isAlive()
+                        && scope.residency().get().allows(member.site())
                         && (region.isEmpty() || member.site().region().equals(region)))
                 .map(member -> member.node().name())
                 .toList();

@@ -5,12 +5,13 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import meridian.access.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** One client's connections to the shards. Each is opened on demand, and first replays the client's session state. */
 final class ShardConnections {
-    private final CacheCluster cluster;
+    private final Supplier<KeySlots> slots;
     private final Session.Line client;
     private final ShardConnection.Listener primary;
     private final List<@Nullable ShardConnection> connections;
@@ -18,12 +19,12 @@ final class ShardConnections {
     /** Commands such as SELECT and HELLO, by what they set. */
     private final Map<String, byte[][]> sessionState = new LinkedHashMap<>();
 
-    ShardConnections(CacheCluster cluster, Session.Line client, ShardConnection.Listener primary) {
-        this.cluster = cluster;
+    ShardConnections(Supplier<KeySlots> slots, Session.Line client, ShardConnection.Listener primary) {
+        this.slots = slots;
         this.client = client;
         this.primary = primary;
-        this.connections = new ArrayList<>(
-                Arrays.asList(new ShardConnection[cluster.caches().size()]));
+        this.connections =
+                new ArrayList<>(Arrays.asList(new ShardConnection[slots.get().shards()]));
     }
 
     int size() {
@@ -60,7 +61,8 @@ final class ShardConnections {
             return known;
         }
         ShardConnection next = new ShardConnection(client, primary);
-        return cluster.open(shard, next, caller)
+        return slots.get()
+                .open(shard, next, caller)
                 .map(handler -> {
                     next.begin(handler);
                     sessionState.values().forEach(args -> next.request(0, args, 1, ShardConnection.Taker.DISCARD));

@@ -54,6 +54,7 @@ final class ShardController {
     private static final int COUNTER_BITS = 24;
 
     private final NodeContext node;
+    private final CacheScope scope;
     private final CacheCluster.Layout layout;
     private final ShardAgent agent;
     private final Ticker ticker;
@@ -66,8 +67,9 @@ final class ShardController {
     private long term;
     private long leadsSince;
 
-    ShardController(NodeContext node, CacheCluster.Layout layout, ShardAgent agent) {
+    ShardController(NodeContext node, CacheScope scope, CacheCluster.Layout layout, ShardAgent agent) {
         this.node = node;
+        this.scope = scope;
         this.layout = layout;
         this.agent = agent;
         this.ticker = node.environment().ticker();
@@ -99,7 +101,7 @@ final class ShardController {
 
     private final class Round {
         /** Their liveness is read first, so that the reports include all that a failed primary has replicated. */
-        private final List<ClusterMember> members = node.cluster().members();
+        private final List<ClusterMember> members = scope.members(node.cluster());
 
         /** The reports by region and node. */
         private final Map<String, Map<String, Report>> reports = new HashMap<>();

@@ -164,6 +164,8 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                                     .thenComparingLong(Holding::generation)
                                     .thenComparingLong(Holding::number));
                     alive.keySet().stream()
+                            .filter(node -> stays(node)
+                                    || holding(node, shard).orElseThrow().whole())
                             .sorted()
                             .max(knowledge.thenComparingLong(node -> -owned(node)))
                             .filter(best -> !best.equals(now.owner()))

@@ -3,6 +3,7 @@ package meridian.cache.engine;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.access.Caller;
+import meridian.base.Bytes;
 
 /** Authenticates clients and authorizes their commands. The shard's thread calls it, so it must not block. */
 public interface AccessRules {
@@ -33,6 +34,11 @@ public interface AccessRules {
      */
     default boolean allows(Client client, Command command, byte[][] args) {
         return refusal(client, command, args).isEmpty();
+    }
+
+    /** Returns whether the caller may read all keys with this prefix. */
+    default boolean mayReadAll(Caller caller, Bytes prefix) {
+        return true;
     }
 
     /** @param local whether the client is on the same machine */

@@ -2,7 +2,7 @@ package meridian.cache.engine;
 
 /** Settings that can change at runtime. */
 public final class Settings {
-    private final long memory;
+    private long memory;
     private long shares = 1;
     private Eviction eviction;
     private String notifications = "";
@@ -20,6 +20,12 @@ public final class Settings {
     /** For all caches of the node. */
     public long total() {
         return memory;
+    }
+
+    /** Divides this much memory among this many caches. */
+    public void share(long bytes, long caches) {
+        memory = bytes;
+        share(caches);
     }
 
     /** Divides the memory among this many caches. */

@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -15,8 +16,9 @@ import meridian.component.Formats;
 import meridian.server.Refusal;
 
 /** The cache in a backup: one item with a version, and then a record for each key in order. Each shard is as of one moment. */
-record CacheBackup(ShardTransfer transfer, int shards, Supplier<EntrySorter> sorters) implements BackupSource {
-    private static final String ITEM = "keys";
+record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<EntrySorter> sorters)
+        implements BackupSource {
+    static final String ITEM = "keys";
     private static final byte VERSION = 1;
     private static final int RESTORED_AT_ONCE = 256 << 10;
 
@@ -27,7 +29,18 @@ record CacheBackup(ShardTransfer transfer, int shards, Supplier<EntrySorter> sor
 
     @Override
     public void backUp(Items items) throws InterruptedException, ExecutionException {
-        Item item = items.begin(ITEM);
+        Item item = items.begin(own);
+        if (!own.equals(ITEM)) {
+            // Sorting would write the keys of an application with a residency to this node's disk.
+            LongAdder count = new LongAdder();
+            item.write(new byte[] {VERSION});
+            transfer.read(0, entry -> {
+                item.write(record(entry));
+                count.increment();
+            });
+            item.finish(Formats.count(count.sum(), "key"));
+            return;
+        }
         try (EntrySorter sorter = sorters.get()) {
             for (int shard = 0; shard < shards; shard++) {
                 transfer.read(shard, sorter::add);
@@ -46,7 +59,7 @@ record CacheBackup(ShardTransfer transfer, int shards, Supplier<EntrySorter> sor
 
     @Override
     public boolean exists(String name) throws InterruptedException, ExecutionException {
-        Refusal.unless(name.equals(ITEM), "A cluster has one cache, so it cannot be restored under another name.");
+        Refusal.unless(name.equals(own), "A cluster has one cache, so it cannot be restored under another name.");
         for (int shard = 0; shard < shards; shard++) {
             if (transfer.hasKeys(shard)) {
                 return true;

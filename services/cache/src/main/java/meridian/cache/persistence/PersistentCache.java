@@ -12,10 +12,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.base.Poll;
 import meridian.base.Randomness;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Persistence;
@@ -36,12 +39,14 @@ public final class PersistentCache implements AutoCloseable {
     private static final String SUFFIX = ".aof";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int LINGER_MILLIS = 2;
+    private static final Duration REWRITE_TIMEOUT = Duration.ofMinutes(5);
 
     /** For all shards together. */
     private static final int BACKLOG_BYTES = 8 << 20;
 
     private final NodeContext node;
     private final Path folder;
+    private final String suffix;
     private final IntFunction<EventLoop> loops;
     private final DiskAlarm diskAlarm;
     private final PendingRestore restore;
@@ -50,9 +55,14 @@ public final class PersistentCache implements AutoCloseable {
     private final List<PersistentShard> shards = new ArrayList<>();
     private final ExecutorService writers = Executors.newCachedThreadPool(Tasks.threads("cache-aof"));
 
-    /** Loads the files. */
+    /**
+     * Loads the files.
+     *
+     * @param suffix of the names of its services and rows; empty for the shared cache
+     */
     public PersistentCache(
             NodeContext node,
+            String suffix,
             Path folder,
             IntFunction<EventLoop> loops,
             List<Cache> caches,
@@ -60,6 +70,7 @@ public final class PersistentCache implements AutoCloseable {
             long rewriteMin) {
         this.node = node;
         this.folder = folder;
+        this.suffix = suffix;
         this.loops = loops;
         this.mode = mode;
         this.diskAlarm = node.diskAlarm();
@@ -71,7 +82,7 @@ public final class PersistentCache implements AutoCloseable {
         ShardCopy.Limits limits = new ShardCopy.Limits(rewriteMin, BACKLOG_BYTES / caches.size());
         for (Cache cache : caches) {
             String name = "shard-" + shards.size() + "-of-" + caches.size();
-            Host host = new Host(name, loops.apply(shards.size()));
+            Host host = new Host(name + suffix, loops.apply(shards.size()));
             PersistentShard shard =
                     new PersistentShard(mode, new ShardCopy(cache, file(name + SUFFIX), host, limits), host);
             shards.add(shard);
@@ -82,7 +93,9 @@ public final class PersistentCache implements AutoCloseable {
                             (from, message) -> Tasks.supply(() -> shard.receive(from.name(), message), host.loop)
                                     .thenCompose(response -> response));
         }
-        node.services().offer(CacheVerifier.class, new CacheVerifier(node, this, loops));
+        if (suffix.isEmpty()) {
+            node.services().offer(CacheVerifier.class, new CacheVerifier(node, this, loops));
+        }
     }
 
     /** Refuses a configuration that would ignore existing data. */
@@ -110,6 +123,29 @@ public final class PersistentCache implements AutoCloseable {
         return hosts.get(shard).row.get().orElse(Quorum.NEW).voters();
     }
 
+    /** Removes deleted keys from this node's files: it rewrites the copies that vote, and deletes the others. It blocks, and returns whether it has finished. */
+    public boolean erase() {
+        node.state().catchUp();
+        return IntStream.range(0, shards.size()).allMatch(i -> {
+            PersistentShard shard = shards.get(i);
+            BooleanSupplier isIdle = () ->
+                    Tasks.supply(() -> !shard.isRewriting(), loops.apply(i)).join();
+            if (!Poll.until(REWRITE_TIMEOUT, isIdle)) {
+                return false;
+            }
+            Tasks.run(voters(i).contains(node.links().self().name()) ? shard::rewrite : shard::discard, loops.apply(i))
+                    .join();
+            return Poll.until(REWRITE_TIMEOUT, isIdle);
+        });
+    }
+
+    /** Returns whether this node has a copy of a shard. It blocks. */
+    public boolean hasCopy() {
+        return IntStream.range(0, shards.size())
+                .anyMatch(i -> Tasks.supply(() -> !shards.get(i).position().equals(Position.NONE), loops.apply(i))
+                        .join());
+    }
+
     /** Whether a reply waits for a majority of the voters. */
     public boolean isSynchronous() {
         return mode == Persistence.Mode.ALWAYS;
@@ -117,9 +153,10 @@ public final class PersistentCache implements AutoCloseable {
 
     /** @param primaries by shard; for any thread */
     public BackupSource backupSource(IntFunction<Optional<NodeId>> primaries) {
-        ShardTransfer transfer = new ShardTransfer(node, loops, shards, primaries);
+        ShardTransfer transfer = new ShardTransfer(node, suffix, loops, shards, primaries);
         Randomness randomness = node.environment().randomness();
         return new CacheBackup(
+                CacheBackup.ITEM + suffix,
                 transfer,
                 shards.size(),
                 () -> new EntrySorter(

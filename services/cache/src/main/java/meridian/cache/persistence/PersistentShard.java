@@ -418,4 +418,8 @@ public final class PersistentShard implements Persistence {
         }
         copy.file().close();
     }
+
+    boolean isRewriting() {
+        return copy.isRewriting();
+    }
 }

@@ -221,4 +221,8 @@ final class ShardCopy {
                 "aof_current_size:" + file.size(),
                 "aof_base_size:" + file.baseSize());
     }
+
+    boolean isRewriting() {
+        return rewriting || (rewriteRequested && !position.equals(Position.NONE));
+    }
 }

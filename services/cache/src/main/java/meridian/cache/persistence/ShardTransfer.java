@@ -54,6 +54,7 @@ final class ShardTransfer {
 
     ShardTransfer(
             NodeContext node,
+            String suffix,
             IntFunction<EventLoop> loops,
             List<PersistentShard> shards,
             IntFunction<Optional<NodeId>> primaries) {
@@ -63,7 +64,7 @@ final class ShardTransfer {
         this.primaries = primaries;
         this.rpc = node.cluster()
                 .rpc(
-                        new Rpc.Spec<>(Service.named("cache-transfer", Service.Lane.BULK), RAW, RAW),
+                        new Rpc.Spec<>(Service.named("cache-transfer" + suffix, Service.Lane.BULK), RAW, RAW),
                         request -> Tasks.supply(
                                         () -> handle(new ByteReader(request)),
                                         loops.apply(new ByteReader(request).number()))

@@ -51,6 +51,7 @@ public final class ProgramsKind extends EmbeddedKind<ResourceKind.NoStatus> {
     public EmbeddedFile parse(Declaration declaration) {
         List<String> regions = TargetKind.regionsOfProcesses(declaration.inherited(), declaration.sites());
         Programs programs = Programs.parse(declaration.name(), declaration.settings(), regions);
+        programs.processes().keySet().forEach(name -> TargetKind.requireAllowed(programs.regionsOf(name), declaration));
         ObjectNode sections = (ObjectNode) Json.tree(declaration.settings());
         sections.removeIf(JsonNode::isEmpty);
         sections.forEach(section -> section.forEachEntry(

@@ -139,6 +139,10 @@ final class CacheHandler implements RequestHandler {
 
     @Override
     public void begin() {
+        if (!exchange.snapshot().mayStore(exchange.match())) {
+            bypass(CacheStatus.bypass("bypass", "residency"));
+            return;
+        }
         if (!cache.progress().isCurrent()) {
             bypass(CacheStatus.bypass("bypass", "catching-up"));
             return;

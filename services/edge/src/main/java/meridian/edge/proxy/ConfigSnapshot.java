@@ -43,6 +43,7 @@ public record ConfigSnapshot(
         RequestObserver observer,
         Optional<Tracer> tracer,
         Optional<Telemetry> telemetry,
+        Optional<RouteResidency> residency,
         List<BuiltInHandler> builtIns,
         Optional<HttpCache> cache,
         Optional<Tiers> tiers,
@@ -53,6 +54,13 @@ public record ConfigSnapshot(
     RouteMatch find(Request request) {
         Route route = router.find(request);
         return route == null ? null : new RouteMatch(route, guards.apply(route));
+    }
+
+    /** Returns whether this gateway may store the URLs and the responses of the route. */
+    boolean mayStore(@Nullable RouteMatch match) {
+        return match == null
+                || residency.isEmpty()
+                || residency.get().mayStore(match.route().config());
     }
 
     Service service(String name) {

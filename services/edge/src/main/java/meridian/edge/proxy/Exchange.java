@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One request and its response: routes the request, and ensures that the client gets exactly one response. */
 final class Exchange {
+    private static final HttpResponseStatus UNAVAILABLE_FOR_LEGAL_REASONS =
+            new HttpResponseStatus(451, "Unavailable For Legal Reasons");
+
     private static final Reply UNDECIDED =
             Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The permission could not be checked.");
 
@@ -266,7 +269,10 @@ final class Exchange {
 
     private void handle(RouteMatch taken) {
         Action action = taken.route().action(request);
-        if (taken.route().config().cache().isPresent()) {
+        if (snapshot.residency().isPresent()
+                && !snapshot.residency().get().mayServe(taken.route().config())) {
+            reply(Reply.of(UNAVAILABLE_FOR_LEGAL_REASONS, "This content is not served in this region."));
+        } else if (taken.route().config().cache().isPresent()) {
             CacheHandler.handle(this, action);
         } else {
             forward(action);
@@ -497,7 +503,8 @@ final class Exchange {
                 respondedNanos,
                 ended,
                 result,
-                cacheResult);
+                cacheResult,
+                snapshot.mayStore(match));
         snapshot.observer().ended(entry);
         if (span != null) {
             RequestSpans.end(span, entry);

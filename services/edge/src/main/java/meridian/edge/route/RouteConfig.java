@@ -88,6 +88,12 @@ public record RouteConfig(
         return destination instanceof Destination.Subject;
     }
 
+    public Stream<String> services() {
+        return destination instanceof Destination.Services split
+                ? split.shares().stream().map(Destination.Share::service)
+                : Stream.empty();
+    }
+
     /** The bucket that it serves. */
     public Optional<String> bucket() {
         return destination instanceof Destination.Folder files ? files.bucket() : Optional.empty();

@@ -47,7 +47,9 @@ public final class AccessLog implements RequestObserver, AutoCloseable {
 
     @Override
     public void ended(Entry entry) {
-        lines.write(new Taken(clock.unixMillis(), entry));
+        if (!(entry instanceof RequestEntry request) || request.loggable()) {
+            lines.write(new Taken(clock.unixMillis(), entry));
+        }
     }
 
     @Override

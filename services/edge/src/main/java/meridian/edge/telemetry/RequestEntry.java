@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param tries how many endpoints were tried
  * @param respondedNanos from the request's arrival to the response headers, or 0 without a response
  * @param endedNanos from the request's arrival to the end of the response
+ * @param loggable false if a residency forbids storing its URL on this node
  */
 public record RequestEntry(
         Request request,
@@ -23,5 +24,6 @@ public record RequestEntry(
         long respondedNanos,
         long endedNanos,
         Result result,
-        CacheResult cache)
+        CacheResult cache,
+        boolean loggable)
         implements Entry {}

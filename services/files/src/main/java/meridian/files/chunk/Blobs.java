@@ -25,6 +25,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Rpc;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -51,6 +52,7 @@ public final class Blobs {
     private final Volumes local;
     private final Transport links;
     private final Supplier<List<ClusterMember>> members;
+    private final Supplier<ResidencyTable> residencies;
     private final Semaphore unacknowledged = new Semaphore(UNACKNOWLEDGED_MAX, true);
     private final Map<NodeId, Semaphore> behind = new ConcurrentHashMap<>();
 
@@ -58,7 +60,12 @@ public final class Blobs {
     private final Set<NodeId> stalled = ConcurrentHashMap.newKeySet();
     private volatile Map<NodeId, Long> free = Map.of();
 
-    public Blobs(Volumes local, Transport links, Supplier<List<ClusterMember>> members) {
+    public Blobs(
+            Volumes local,
+            Transport links,
+            Supplier<ResidencyTable> residencies,
+            Supplier<List<ClusterMember>> members) {
+        this.residencies = residencies;
         this.local = local;
         this.links = links;
         this.members = members;
@@ -69,8 +76,12 @@ public final class Blobs {
         });
     }
 
-    public ChunkPlacement placement(String home) {
-        return planner().placement(home, 1);
+    public ChunkPlacement placement(String bucket, String home) {
+        return planner().within(residencies().of(BlobOwner.BUCKETS + bucket)).placement(home, 1);
+    }
+
+    public ResidencyTable residencies() {
+        return residencies.get();
     }
 
     public ReplicaPlanner planner() {
@@ -105,8 +116,12 @@ public final class Blobs {
      *
      * @param sizeMax reading stops at this size or at the end of the stream
      */
-    public Blob write(BlobId id, String home, InputStream bytes, long sizeMax) throws IOException {
-        List<NodeId> nodes = planner().targets(id, home);
+    public Blob write(BlobId id, BlobOwner owner, InputStream bytes, long sizeMax) throws IOException {
+        List<NodeId> nodes =
+                planner().within(residencies().of(owner.resource())).targets(id, owner.home());
+        if (nodes.isEmpty()) {
+            throw Volumes.failure("no node is left in the regions of its residency");
+        }
         Deque<CompletableFuture<?>> window = new ArrayDeque<>();
         long size = 0;
         for (int index = 0; size < sizeMax && size == (long) index * ChunkId.CHUNK_BYTES; index++) {

@@ -40,6 +40,7 @@ public final class ChunkIndex implements AutoCloseable {
     private static final int UNCHECKED = 'u';
     private static final int VOLUMES = 'v';
     private static final Bytes SURVEYED = Bytes.utf8("s");
+    private static final Bytes ERASED = Bytes.utf8("e");
 
     private final LocalTable table;
     private final Map<Long, Long> liveBytes = new HashMap<>();
@@ -234,6 +235,15 @@ public final class ChunkIndex implements AutoCloseable {
 
     public void setSurveyed(String members) {
         write(Map.of(SURVEYED, new ByteWriter(1 << 7).text(members).toBytes()));
+    }
+
+    /** Returns the time of the last change of a residency after which this node has erased what it may not store. */
+    public long erasedMillis() {
+        return table.get(ERASED).map(in -> in.u64()).orElse(0L);
+    }
+
+    public void setErasedMillis(long millis) {
+        write(Map.of(ERASED, new ByteWriter(Long.BYTES).u64(millis).toBytes()));
     }
 
     /** Pages are read lazily. */

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.SplitMix;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.Residency;
 import meridian.cluster.Site;
 
 /**
@@ -17,6 +18,10 @@ import meridian.cluster.Site;
  * @param free the free bytes of each node, as far as they are known
  */
 public record ReplicaPlanner(List<ClusterMember> members, Map<NodeId, Long> free) {
+    public ReplicaPlanner within(Residency residency) {
+        return residency.restricts() ? new ReplicaPlanner(residency.applyTo(members), free) : this;
+    }
+
     /** This is weighted rendezvous hashing: nodes that know similar weights mostly find the same order. */
     ChunkPlacement placement(String home, long seed) {
         long unknown = (long)
@@ -74,6 +79,14 @@ public record ReplicaPlanner(List<ClusterMember> members, Map<NodeId, Long> free
 
     private Stream<ClusterMember> listed(Blob blob) {
         return members.stream().filter(member -> blob.nodes().contains(member.node()));
+    }
+
+    public String regionOf(NodeId node) {
+        return members.stream()
+                .filter(member -> member.node().equals(node))
+                .map(member -> member.site().region())
+                .findFirst()
+                .orElse("");
     }
 
     /** Replicas move for balance only while no member is down. */

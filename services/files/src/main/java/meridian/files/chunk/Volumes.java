@@ -339,6 +339,13 @@ public final class Volumes implements AutoCloseable {
         return index().liveBytes().values().stream().mapToLong(Long::longValue).sum();
     }
 
+    /** Rewrites all volumes that have deleted data. Returns false if one remains, because it has a damaged chunk or its folder has failed. */
+    public boolean erase() {
+        onWriter(this::seal);
+        compact(Instant.MAX);
+        return damaged.isEmpty() && folders.failures().isEmpty();
+    }
+
     /** A volume in a failed folder stays known, so that it is deleted when the folder works again. */
     private boolean isSparse(long number, long live, Instant now) {
         if (!folders.isUsable(number)) {

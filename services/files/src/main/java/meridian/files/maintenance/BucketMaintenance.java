@@ -7,9 +7,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.cluster.ResidencyTable;
+import meridian.component.Topics;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.ExpiryIndex;
 import meridian.files.meta.Listings;
@@ -22,14 +27,18 @@ import meridian.files.s3.LifecycleRule;
 import meridian.files.s3.NotificationRule;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.Refusal;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.Outbox;
 import meridian.store.Store;
 import meridian.store.Transaction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Cluster-wide bucket jobs, run by one node: lifecycle rules, usage, notifications. Concurrent runs are harmless. */
 public record BucketMaintenance(ObjectStore objects) {
+    private static final Logger LOG = LoggerFactory.getLogger(BucketMaintenance.class);
     private static final int EVENTS_AT_ONCE = 100;
 
     /** Copies of one body are deleted in turn, since their transactions would conflict on its reference count. */
@@ -133,38 +142,79 @@ public record BucketMaintenance(ObjectStore objects) {
         }
     }
 
-    /** At least once: the outbox is in another space. */
-    public void notifyTopics(Store outbox) {
+    /** Sends each event at least once: through the outbox, or directly if the default space may not store the object's name. */
+    public void notifyTopics(Store outbox, Optional<Topics> topics) {
         objects.meta()
                 .all(Tables.EVENTS)
                 .gather(Gatherers.windowFixed(EVENTS_AT_ONCE))
                 .forEach(rows -> {
-                    rows.stream()
-                            .flatMap(this::messages)
-                            .map(message -> outbox.transact(Transaction.of(message)))
+                    List<Notification> all =
+                            rows.stream().flatMap(this::notifications).toList();
+                    ResidencyTable residencies = objects.blobs().residencies();
+                    Predicate<Notification> isRestricted =
+                            each -> residencies.of(each.source()).restricts();
+                    all.stream()
+                            .filter(isRestricted.negate())
+                            .map(each -> outbox.transact(Transaction.of(Operation.Put.of(
+                                    Outbox.key(each.topic, each.id, Optional.of(each.key())), each.value))))
                             .toList()
                             .forEach(objects.meta()::await);
+                    all.stream()
+                            .filter(isRestricted)
+                            .filter(each -> residencies
+                                    .exportRefusal(each.source(), Topics.id(each.topic))
+                                    .isEmpty())
+                            .collect(Collectors.groupingBy(Notification::topic))
+                            .forEach((topic, some) -> send(
+                                    topics.orElseThrow(() -> new Refusal("Notifications need Kafka on this node.")),
+                                    topic,
+                                    some));
+                    objects.meta().update(txn -> rows.forEach(row -> txn.delete(row.value())));
                     objects.meta().update(txn -> rows.forEach(row -> txn.delete(row.key())));
                 });
     }
 
-    private Stream<Operation> messages(KeyValue row) {
-        ObjectEvent event = ObjectEvent.of(row);
-        return objects
-                .buckets()
-                .find(event.name().bucket())
-                .flatMap(bucket -> bucket.setting(ObjectEvent.SETTING))
-                .stream()
-                .flatMap(document -> NotificationRule.parse(document).stream())
-                .filter(rule -> rule.wants(event))
-                .map(NotificationRule::topic)
-                .distinct()
-                .map(topic -> Operation.Put.of(
-                        Outbox.key(
-                                topic,
-                                "files-" + row.modRevision()
-                                        + row.key().toUtf8().replace('/', '-'),
-                                Optional.of(Bytes.utf8(event.name().toString()))),
-                        Bytes.utf8(NotificationRule.message(event, row.modRevision()))));
+    /** Events for a topic that does not exist are dropped, since they would hold up all others. */
+    private static void send(Topics topics, String topic, List<Notification> notifications) {
+        if (topics.list().containsKey(topic)) {
+            topics.send(
+                            topic,
+                            notifications.stream()
+                                    .map(each -> new Topics.Entry(each.key(), each.value, List.of()))
+                                    .toList())
+                    .forEach(receipt -> Refusal.unless(receipt.error().isEmpty(), receipt.error()));
+        } else {
+            LOG.warn("Dropped {} notifications for the topic {}, which does not exist", notifications.size(), topic);
+        }
+    }
+
+    private record Notification(String topic, String id, ObjectName object, Bytes value) {
+        String source() {
+            return BlobOwner.resourceOf(object);
+        }
+
+        Bytes key() {
+            return Bytes.utf8(object.toString());
+        }
+    }
+
+    private Stream<Notification> notifications(KeyValue row) {
+        String id = "files-" + row.modRevision() + row.key().toUtf8().replace('/', '-');
+        return objects.meta().get(row.value()).map(ObjectEvent::of).stream()
+                .flatMap(event ->
+                        objects
+                                .buckets()
+                                .find(event.name().bucket())
+                                .flatMap(bucket -> bucket.setting(ObjectEvent.SETTING))
+                                .stream()
+                                .flatMap(document -> NotificationRule.parse(document).stream())
+                                .filter(rule -> rule.wants(event))
+                                .map(NotificationRule::topic)
+                                .distinct()
+                                .map(topic -> new Notification(
+                                        topic,
+                                        id,
+                                        event.name(),
+                                        Bytes.utf8(NotificationRule.message(event, row.modRevision())))));
     }
 }

@@ -2,6 +2,8 @@ package meridian.files.maintenance;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
+import meridian.cluster.Residency;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
 import meridian.files.chunk.ChunkId;
@@ -40,6 +43,19 @@ public final class ChunkRepair {
     private final NodeId self;
     private final Duration grace;
 
+    /** The change of a residency after which this node last began to erase. */
+    private long erasingMillis;
+
+    /** The epochs of the uploads that were under way then, and so may not know of the change. */
+    private Set<Long> earlierEpochs = Set.of();
+
+    /** Counts what a pass finds. */
+    private record Pass(LongAdder restored, LongAdder missing, LongAdder forbidden, Set<Long> openEpochs) {
+        Pass() {
+            this(new LongAdder(), new LongAdder(), new LongAdder(), new HashSet<>());
+        }
+    }
+
     /**
      * Result of a pass, in chunks.
      *
@@ -61,6 +77,7 @@ public final class ChunkRepair {
     /** @param scrubbedMillis the start of the last pass; 0 to check all chunks and rows */
     public Report run(long scrubbedMillis) {
         meta.catchUp();
+        long moved = lastMoveFromHere();
         objects.epochs().rotate();
         ChunkIndex index = volumes.index();
         index.markUnchecked(ScrubPosition.due(scrubbedMillis, now()).stream()
@@ -78,22 +95,53 @@ public final class ChunkRepair {
                         blobs -> index.markUnchecked(blobs.stream()
                                 .flatMap(blob ->
                                         blob.isAll() ? index.chunks(blob).map(ChunkId::blob) : Stream.of(blob))));
-        LongAdder restored = new LongAdder();
-        LongAdder missing = new LongAdder();
+        Pass pass = new Pass();
         LongAdder collected = new LongAdder();
-        index.unchecked().forEach(page -> check(page, restored, missing));
-        index.drainGarbage(now() - grace.toMillis(), page -> collected.add(collect(page)));
-        return new Report(restored.sum(), missing.sum(), collected.sum(), volumes.compact(objects.instant()));
+        index.unchecked().forEach(page -> check(page, pass));
+        if (pass.forbidden.sum() > 0 && moved <= index.erasedMillis()) {
+            // A node that did not know the residency yet has sent them.
+            index.setErasedMillis(-1);
+        }
+        boolean erases = moved > index.erasedMillis() && hasHandedOver(moved, pass);
+        index.drainGarbage(now() - (erases ? 0 : grace.toMillis()), page -> collected.add(collect(page)));
+        if (erases && volumes.erase()) {
+            index.setErasedMillis(moved);
+        }
+        return new Report(pass.restored.sum(), pass.missing.sum(), collected.sum(), volumes.compact(objects.instant()));
+    }
+
+    private long lastMoveFromHere() {
+        return objects.blobs()
+                .residencies()
+                .lastMoveFrom(objects.blobs().planner().regionOf(self));
+    }
+
+    /** Returns whether this node may still have data that a residency has excluded from its region. */
+    boolean mustErase() {
+        return lastMoveFromHere() > volumes.index().erasedMillis();
+    }
+
+    private boolean hasHandedOver(long movedMillis, Pass pass) {
+        if (erasingMillis != movedMillis) {
+            erasingMillis = movedMillis;
+            earlierEpochs = pass.openEpochs;
+        }
+        return pass.forbidden.sum() == 0 && Collections.disjoint(earlierEpochs, pass.openEpochs);
+    }
+
+    private Residency residencyOf(BodyPart part) {
+        return objects.blobs().residencies().of(part.owner().resource());
     }
 
     private long now() {
         return objects.ports().clock().unixMillis();
     }
 
-    /** Reads all part rows once after the members have changed or the index was lost, and again if a member was down then. */
+    /** Reads all part rows once after the members or a residency have changed or the index was lost, and again if a member was down then. */
     private void survey(boolean forced) {
         ReplicaPlanner planner = objects.blobs().planner();
-        String members = planner.membership() + (planner.isStable() ? " stable" : "");
+        String members =
+                objects.blobs().residencies().lastMove() + planner.membership() + (planner.isStable() ? " stable" : "");
         boolean changed = !volumes.index().surveyed().startsWith(members);
         if (!changed && !forced) {
             return;
@@ -108,7 +156,7 @@ public final class ChunkRepair {
     }
 
     /** The order matters: the blobs, then a read barrier, then the epochs, then the rows, which {@link MetaStore} reads no older. */
-    private void check(List<BlobId> page, LongAdder restored, LongAdder missing) {
+    private void check(List<BlobId> page, Pass pass) {
         meta.catchUp();
         Set<Long> ended = page.stream()
                 .map(BlobId::epoch)
@@ -116,33 +164,48 @@ public final class ChunkRepair {
                 .filter(epoch -> !objects.epochs().isLive(epoch))
                 .collect(Collectors.toSet());
         ReplicaPlanner planner = objects.blobs().planner();
-        Map<BlobId, Blob> own = meta.map(page.stream(), id -> row(id).flatMap(row -> place(row, planner, false)))
-                .flatMap(Optional::stream)
-                .filter(blob -> blob.nodes().contains(self))
-                .collect(Collectors.toMap(Blob::id, blob -> blob));
         Set<BlobId> incomplete = ConcurrentHashMap.newKeySet();
+        Map<BlobId, Blob> own = meta.map(
+                        page.stream(), id -> row(id).flatMap(row -> keep(row, planner, pass, incomplete)))
+                .flatMap(Optional::stream)
+                .collect(Collectors.toMap(Blob::id, blob -> blob));
+        page.stream()
+                .filter(id -> !own.containsKey(id) && !ended.contains(id.epoch()))
+                .forEach(id -> pass.openEpochs.add(id.epoch()));
         own.values().stream()
                 .flatMap(blob -> blob.chunks().stream()
                         .filter(chunk -> !volumes.has(chunk))
                         .map(chunk -> Map.entry(blob, chunk)))
                 .gather(Gatherers.mapConcurrent(RESTORES_AT_ONCE, lack -> {
                     if (objects.blobs().restore(lack.getKey(), lack.getValue())) {
-                        return restored;
+                        return pass.restored;
                     }
                     incomplete.add(lack.getKey().id());
-                    return missing;
+                    return pass.missing;
                 }))
                 .forEach(LongAdder::increment);
         volumes.index()
                 .markChecked(
                         own.values().stream()
-                                .filter(blob -> !incomplete.contains(blob.id()) && planner.isSettled(blob))
+                                .filter(blob -> !incomplete.contains(blob.id()))
                                 .map(Blob::id)
                                 .toList(),
                         page.stream()
                                 .filter(id -> !own.containsKey(id) && ended.contains(id.epoch()))
                                 .toList(),
                         now());
+    }
+
+    /** Places a blob, and returns it if this node is listed then. It is added to the unsettled ones if the next pass has to look at it again. */
+    private Optional<Blob> keep(KeyValue row, ReplicaPlanner planner, Pass pass, Set<BlobId> unsettled) {
+        Residency residency = residencyOf(BodyPart.of(row));
+        Optional<Blob> own =
+                place(row, planner, false).filter(blob -> blob.nodes().contains(self));
+        boolean isForbidden = own.isPresent() && !residency.allows(planner.regionOf(self));
+        pass.forbidden.add(isForbidden ? 1 : 0);
+        own.filter(blob -> isForbidden || !planner.within(residency).isSettled(blob))
+                .ifPresent(blob -> unsettled.add(blob.id()));
+        return own;
     }
 
     /** The epochs of these blobs have ended, but this node may have taken one of them again since. */
@@ -166,14 +229,16 @@ public final class ChunkRepair {
      * Adds this node to the row or removes it, and returns the blob as it is listed then. It decides again if the row changes, so that two
      * nodes cannot each rely on the other.
      */
-    private Optional<Blob> place(KeyValue row, ReplicaPlanner planner, boolean takesShare) {
+    private Optional<Blob> place(KeyValue row, ReplicaPlanner ofCluster, boolean takesShare) {
         BodyPart scanned = BodyPart.of(row);
+        ReplicaPlanner planner = ofCluster.within(residencyOf(scanned));
         BlobId id = scanned.blob().id();
         List<NodeId> nodes = decide(scanned, planner, takesShare);
         if (nodes.equals(scanned.blob().nodes())) {
             if (nodes.contains(self) && planner.lacksReplicas(scanned.blob())) {
                 // The row may have been committed after the survey of those nodes.
-                List<NodeId> replacements = planner.replacements(scanned.blob(), scanned.home());
+                List<NodeId> replacements =
+                        planner.replacements(scanned.blob(), scanned.owner().home());
                 meta.update(txn -> Queues.announce(txn, id, replacements));
                 objects.blobs().lagging().addAll(replacements);
             }
@@ -204,12 +269,20 @@ public final class ChunkRepair {
         Blob blob = part.blob();
         List<NodeId> nodes = new ArrayList<>(blob.nodes());
         if (!nodes.contains(self)) {
-            if (planner.replacements(blob, part.home()).contains(self)
-                    || (takesShare && planner.targets(blob.id(), part.home()).contains(self))) {
+            if (planner.replacements(blob, part.owner().home()).contains(self)
+                    || (takesShare
+                            && planner.targets(blob.id(), part.owner().home()).contains(self))) {
                 nodes.add(self);
             }
+        } else if (!residencyOf(part).allows(planner.regionOf(self))) {
+            List<NodeId> keepers = planner.keepers(blob, part.owner().home());
+            if (!keepers.isEmpty()
+                    && !planner.lacksReplicas(blob)
+                    && keepers.stream().allMatch(node -> objects.blobs().isOn(node, blob))) {
+                nodes.remove(self);
+            }
         } else if (nodes.size() > ChunkPlacement.REPLICAS && planner.isStable()) {
-            List<NodeId> keepers = planner.keepers(blob, part.home());
+            List<NodeId> keepers = planner.keepers(blob, part.owner().home());
             if (keepers.size() == ChunkPlacement.REPLICAS
                     && !keepers.contains(self)
                     && keepers.stream().allMatch(node -> objects.blobs().isOn(node, blob))) {

@@ -21,6 +21,7 @@ import meridian.cluster.Rpc;
 import meridian.cluster.Site;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.component.Topics;
 import meridian.files.chunk.ChunkPlacement;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.Buckets;
@@ -64,7 +65,7 @@ public final class Maintenance {
     private volatile ChunkRepair.Report last = ChunkRepair.Report.NONE;
 
     /** While it stays the same, this node gets each new chunk that it should have. */
-    private record Epoch(List<Site> staying, long gaps) {}
+    private record Epoch(List<Site> staying, long gaps, long residencyMillis) {}
 
     public Maintenance(ObjectStore objects, Volumes volumes, NodeContext node, Duration interval, Duration grace) {
         this.objects = objects;
@@ -101,7 +102,7 @@ public final class Maintenance {
     }
 
     public void notifyTopics() {
-        buckets.notifyTopics(node.store());
+        buckets.notifyTopics(node.store(), node.services().find(Topics.class));
     }
 
     /** An overloaded node misses chunks all the time, so that does not shorten its pause after a pass. */
@@ -164,7 +165,8 @@ public final class Maintenance {
                         .filter(member -> !member.draining())
                         .map(ClusterMember::site)
                         .toList(),
-                gaps.get() + volumes.faults());
+                gaps.get() + volumes.faults(),
+                node.residencies().table().lastMove());
     }
 
     /** Whether a whole pass has run since the start and the last change of members. */
@@ -207,7 +209,7 @@ public final class Maintenance {
         Job job = repairJob;
         if (job != null) {
             job.setInterval(
-                    last.missing() > 0 || !isRepaired()
+                    last.missing() > 0 || chunks.mustErase() || !isRepaired()
                             ? Collections.min(List.of(interval, RETRY.plus(rest)))
                             : interval);
         }

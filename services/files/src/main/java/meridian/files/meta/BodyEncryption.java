@@ -13,6 +13,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Encryption;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Blobs;
 import meridian.s3.S3Error;
 import meridian.server.streaming.BulkInput;
@@ -76,14 +77,14 @@ public record BodyEncryption(Encryption key, boolean ofCustomer) {
                 : blob.size();
     }
 
-    Blob write(Blobs blobs, BlobId id, String home, InputStream bytes, long sizeMax) throws IOException {
+    Blob write(Blobs blobs, BlobId id, BlobOwner owner, InputStream bytes, long sizeMax) throws IOException {
         return key.isEnabled()
                 ? blobs.write(
                         id,
-                        home,
+                        owner,
                         new Encrypting(id, bytes, sizeMax),
                         sizeMax + Math.ceilDiv(sizeMax, SEGMENT_BYTES) * Encryption.OVERHEAD)
-                : blobs.write(id, home, bytes, sizeMax);
+                : blobs.write(id, owner, bytes, sizeMax);
     }
 
     /** Reads a range of the plaintext lazily. */

@@ -9,22 +9,22 @@ import meridian.base.NodeId;
 import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Uid;
 import meridian.store.KeyValue;
 
 /**
  * Metadata row of a blob: a part of an upload, and later of the completed body.
  *
- * @param home home region of the bucket that it was written to
  * @param size of the plaintext; the blob is longer if it is encrypted
  */
-public record BodyPart(Blob blob, String home, Digests digests, long writtenMillis, long size) {
+public record BodyPart(Blob blob, BlobOwner owner, Digests digests, long writtenMillis, long size) {
     public int number() {
         return blob.id().part();
     }
 
     public BodyPart with(Blob placed) {
-        return new BodyPart(placed, home, digests, writtenMillis, size);
+        return new BodyPart(placed, owner, digests, writtenMillis, size);
     }
 
     public Bytes key() {
@@ -33,8 +33,9 @@ public record BodyPart(Blob blob, String home, Digests digests, long writtenMill
 
     public Bytes encode() {
         ByteWriter out = blob.id().write(RowFormat.writer()).varint(blob.size());
-        return digests.write(
-                        out.list(blob.nodes(), node -> out.text(node.name())).text(home))
+        return digests.write(out.list(blob.nodes(), node -> out.text(node.name()))
+                        .text(owner.resource())
+                        .text(owner.home()))
                 .varint(writtenMillis)
                 .varint(size)
                 .toBytes();
@@ -43,7 +44,7 @@ public record BodyPart(Blob blob, String home, Digests digests, long writtenMill
     public static BodyPart of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
         Blob blob = new Blob(BlobId.read(in), in.varint(), in.list(() -> new NodeId(in.text())));
-        return new BodyPart(blob, in.text(), Digests.read(in), in.varint(), in.varint());
+        return new BodyPart(blob, new BlobOwner(in.text(), in.text()), Digests.read(in), in.varint(), in.varint());
     }
 
     /** Deletes the parts of a body, and returns their size. */

@@ -51,6 +51,10 @@ public record Bucket(
         return new Bucket(name, owner, createdMillis, home, next, usage);
     }
 
+    public Bucket withHome(String region) {
+        return new Bucket(name, owner, createdMillis, region, settings, usage);
+    }
+
     public Bucket with(Usage counted) {
         return new Bucket(name, owner, createdMillis, home, settings, counted);
     }

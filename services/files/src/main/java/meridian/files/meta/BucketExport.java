@@ -193,7 +193,7 @@ public final class BucketExport {
         Deque<Entry> large = run.stream().filter(Entry::isLarge).collect(Collectors.toCollection(ArrayDeque::new));
         Map<Entry, List<byte[]>> ahead = new HashMap<>();
         Iterator<List<byte[]>> inline = objects.meta()
-                .map(run.stream().filter(Entry::isInline), entry -> buffer(entry.version))
+                .map(run.stream().filter(Entry::isInline), entry -> buffer(entry))
                 .toList()
                 .iterator();
         for (Entry entry : run) {
@@ -218,24 +218,24 @@ public final class BucketExport {
                 objects.meta()
                         .map(
                                 large.stream().limit(before).filter(next -> next.version.size() <= RECORD_BYTES),
-                                next -> Map.entry(next, buffer(next.version)))
+                                next -> Map.entry(next, buffer(next)))
                         .forEach(read -> ahead.put(read.getKey(), read.getValue()));
             }
             Optional.ofNullable(ahead.get(entry))
-                    .ifPresentOrElse(
-                            records -> records.forEach(body::write), () -> readBody(entry.version, body::write));
+                    .ifPresentOrElse(records -> records.forEach(body::write), () -> readBody(entry, body::write));
         });
         ahead.remove(large.removeFirst());
     }
 
-    private List<byte[]> buffer(ObjectVersion version) {
+    private List<byte[]> buffer(Entry entry) {
         List<byte[]> records = new ArrayList<>();
-        readBody(version, records::add);
+        readBody(entry, records::add);
         return records;
     }
 
-    private void readBody(ObjectVersion version, Consumer<byte[]> body) {
-        Manifest manifest = Manifest.of(row(Tables.body(version.body())));
+    private void readBody(Entry entry, Consumer<byte[]> body) {
+        ObjectVersion version = entry.version;
+        Manifest manifest = Manifest.of(row(Tables.body(entry.name.bucket(), version.body())));
         if (manifest.extents().isEmpty()) {
             body.accept(
                     new ByteWriter(1 << 10).u8(INLINE).bytes(manifest.inline()).toArray());

@@ -18,6 +18,7 @@ import meridian.base.Bytes;
 import meridian.base.Hashes;
 import meridian.component.BackupSource;
 import meridian.files.chunk.BlobId;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.server.streaming.PieceInput;
@@ -130,7 +131,7 @@ public final class BucketImport {
         List<BodyPart> parts = new ArrayList<>();
         Optional<Manifest> inline = readBody(body, (part, data) -> {
             if (wanted) {
-                parts.add(writePart(part, version, data));
+                parts.add(writePart(BlobOwner.of(name, bucket.home()), part, version, data));
             }
         });
         Optional<Manifest> manifest = parts.isEmpty() ? inline : Optional.of(Manifest.of(parts));
@@ -156,7 +157,7 @@ public final class BucketImport {
                         original.embedded());
     }
 
-    private BodyPart writePart(BodyPart original, ObjectVersion version, Iterator<byte[]> data) {
+    private BodyPart writePart(BlobOwner owner, BodyPart original, ObjectVersion version, Iterator<byte[]> data) {
         boolean raw = BodyEncryption.hasCustomerKey(version.labels());
         long attempt = raw
                 ? original.blob().id().attempt()
@@ -169,10 +170,10 @@ public final class BucketImport {
                                     .write(
                                             objects.blobs(),
                                             new BlobId(version.body(), original.number(), epoch, attempt),
-                                            bucket.home(),
+                                            owner,
                                             new PieceInput(data),
                                             raw ? original.blob().size() : original.size()),
-                            bucket.home(),
+                            owner,
                             original.digests(),
                             original.writtenMillis(),
                             original.size()),
@@ -196,7 +197,8 @@ public final class BucketImport {
                 txn.put(key, version.encode());
                 Queues.count(txn, bucket.name(), staged.newest && !version.isMarker() ? 1 : 0, version.size());
                 ExpiryIndex.keyChanged(txn, current, staged.name.key());
-                staged.body.ifPresent(manifest -> txn.put(Tables.body(version.body()), manifest.encode()));
+                staged.body.ifPresent(
+                        manifest -> txn.put(Tables.body(bucket.name(), version.body()), manifest.encode()));
             } else if (!there.get().body().equals(version.body())) {
                 BodyPart.deleteAll(txn, version.body());
             }

@@ -17,20 +17,22 @@ import meridian.store.KeyValue;
  * so that requests need not evaluate the rules.
  */
 public record ExpiryIndex(MetaStore meta, String bucket) {
-    private static final String TABLE = "x/";
+
     private static final int PAGE = 100;
 
     /** Returns the indexes that have rows, also those of deleted buckets. */
     public static Stream<ExpiryIndex> all(MetaStore meta) {
-        return meta.names(TABLE).map(name -> new ExpiryIndex(meta, name));
+        return meta.names(Tables.CONTENTS)
+                .filter(name -> !meta.scan(Tables.below(Tables.expiry(name)), 1).isEmpty())
+                .map(name -> new ExpiryIndex(meta, name));
     }
 
     private static Bytes entry(String bucket, long dueMillis, String key) {
-        return Bytes.utf8(TABLE + bucket + "/due/" + HexFormat.of().toHexDigits(dueMillis) + key);
+        return Bytes.utf8(Tables.expiry(bucket) + "due/" + HexFormat.of().toHexDigits(dueMillis) + key);
     }
 
     private static Bytes outdated(String bucket) {
-        return Bytes.utf8(TABLE + bucket + "/outdated");
+        return Bytes.utf8(Tables.expiry(bucket) + "outdated");
     }
 
     static void keyChanged(Table.Txn txn, Bucket bucket, String key) {
@@ -77,7 +79,7 @@ public record ExpiryIndex(MetaStore meta, String bucket) {
 
     /** A second row names the key's entry, so that a deleted object leaves none behind. */
     private void schedule(String key, Optional<Instant> due, Optional<KeyValue> visited) {
-        Bytes pointer = Bytes.utf8(TABLE + bucket + "/key/" + key);
+        Bytes pointer = Bytes.utf8(Tables.expiry(bucket) + "key/" + key);
         Optional<Bytes> next = due.map(time -> entry(bucket, time.toEpochMilli(), key));
         meta.update(txn -> {
             Optional<Bytes> before = txn.get(pointer).map(KeyValue::value);
@@ -102,7 +104,7 @@ public record ExpiryIndex(MetaStore meta, String bucket) {
     }
 
     private void clear() {
-        meta.all(Tables.below(TABLE + bucket + "/"))
+        meta.all(Tables.below(Tables.expiry(bucket)))
                 .gather(Gatherers.windowFixed(PAGE))
                 .forEach(rows -> meta.update(txn -> {
                     if (withRules(txn.get(Tables.bucket(bucket))).isEmpty()) {

@@ -19,6 +19,7 @@ import meridian.base.Timestamp;
 import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
@@ -83,19 +84,23 @@ public record ObjectStore(
         ObjectMetadata labels = encryption.label(given);
         // Random, so that new bodies do not all go to the last shard.
         Uid body = new Uid(ports.randomness().nextLong(), ports.randomness().nextLong());
-        if (payload.sizeMax() <= INLINE_MAX && !encryption.ofCustomer()) {
+        // The rows of the system bucket are in no residency, so its content must be in chunks.
+        int inlineMax = name.bucket().equals(meridian.component.Buckets.SYSTEM) ? 0 : INLINE_MAX;
+        if (payload.sizeMax() <= inlineMax && !encryption.ofCustomer()) {
             Bytes bytes = Bytes.wrap(payload.bytes().readNBytes((int) payload.sizeMax()));
             ObjectVersion draft = ObjectVersion.draft(body, bytes.length(), payload.finish(), labels);
             if (bytes.length() <= EMBEDDED_MAX) {
                 return meta.transact(txn -> publish(txn, name, draft.embedding(bytes), condition, Origin.Put));
             }
             return meta.transact(txn -> {
-                txn.put(Tables.body(body), Manifest.ofContent(bytes).encode());
+                txn.put(
+                        Tables.body(name.bucket(), body),
+                        Manifest.ofContent(bytes).encode());
                 return publish(txn, name, draft, condition, Origin.Put);
             });
         }
         return writePart(name, body, 1, payload, (txn, part) -> {
-            txn.put(Tables.body(body), Manifest.of(List.of(part)).encode());
+            txn.put(Tables.body(name.bucket(), body), Manifest.of(List.of(part)).encode());
             return publish(
                     txn, name, ObjectVersion.draft(body, part.size(), part.digests(), labels), condition, Origin.Put);
         });
@@ -104,15 +109,15 @@ public record ObjectStore(
     /** @param commit further work in the transaction that writes the part's row */
     <T> T writePart(ObjectName name, Uid body, int number, Payload payload, BiFunction<Table.Txn, BodyPart, T> commit)
             throws IOException {
-        String home = buckets().get(name.bucket()).home();
+        BlobOwner owner = BlobOwner.of(name, buckets().get(name.bucket()).home());
         return commitPart(
                 epoch -> {
                     BlobId id =
                             new BlobId(body, number, epoch, ports.randomness().nextLong());
-                    Blob blob = encryption.write(blobs, id, home, payload.bytes(), payload.sizeMax());
+                    Blob blob = encryption.write(blobs, id, owner, payload.bytes(), payload.sizeMax());
                     return new BodyPart(
                             blob,
-                            home,
+                            owner,
                             encryption.conceal(payload.finish()),
                             ports.clock().unixMillis(),
                             encryption.plainSize(blob));
@@ -157,8 +162,10 @@ public record ObjectStore(
 
     private ObjectVersion announce(Table.Txn txn, Bucket bucket, String kind, ObjectName name, ObjectVersion version) {
         if (bucket.setting(ObjectEvent.SETTING).isPresent()) {
+            Uid id = newId();
+            txn.put(Tables.event(id), Tables.eventDetails(name.bucket(), id));
             txn.put(
-                    Tables.event(newId()),
+                    Tables.eventDetails(name.bucket(), id),
                     new ObjectEvent(
                                     kind,
                                     name,
@@ -170,7 +177,7 @@ public record ObjectStore(
         return version;
     }
 
-    /** Shares the body: no bytes move. */
+    /** Copies an object within its bucket. The copy shares the body, so no bytes move. */
     public ObjectVersion copy(
             ObjectName source,
             String id,
@@ -252,7 +259,7 @@ public record ObjectStore(
         for (int sample = 0; sample < POLLS_MAX; sample++) {
             ObjectVersion version = get(name, id);
             encryption.require(version.labels());
-            Optional<Opened> opened = open(version, wanted);
+            Optional<Opened> opened = open(name, version, wanted);
             if (opened.isPresent()) {
                 return opened.get();
             }
@@ -261,10 +268,11 @@ public record ObjectStore(
     }
 
     /** Opens a version for reading. The result is empty if the version has been deleted. */
-    Optional<Opened> open(ObjectVersion version, BiFunction<ObjectVersion, Manifest, Span> wanted) {
+    private Optional<Opened> open(
+            ObjectName name, ObjectVersion version, BiFunction<ObjectVersion, Manifest, Span> wanted) {
         return version.embedded()
                 .map(Manifest::ofContent)
-                .or(() -> meta.get(Tables.body(version.body())).map(Manifest::of))
+                .or(() -> meta.get(Tables.body(name.bucket(), version.body())).map(Manifest::of))
                 .flatMap(manifest -> open(version, manifest, wanted.apply(version, manifest)));
     }
 

@@ -8,7 +8,7 @@ import meridian.store.KeyValue;
 
 /** Encoding shared by all rows. */
 final class RowFormat {
-    private static final int FORMAT = 1;
+    private static final int FORMAT = 2;
 
     private RowFormat() {}
 

@@ -106,7 +106,7 @@ public record Uploads(ObjectStore objects) {
                     0,
                     -all.stream().mapToLong(BodyPart::size).sum());
             Manifest manifest = Manifest.of(parts);
-            txn.put(Tables.body(upload.id()), manifest.encode());
+            txn.put(Tables.body(upload.name().bucket(), upload.id()), manifest.encode());
             txn.delete(upload.key());
             return objects.publish(
                     txn,

@@ -120,14 +120,14 @@ final class VersionStack {
         if (body.equals(Uid.NONE)) {
             return;
         }
-        txn.get(Tables.body(body)).map(Manifest::of).ifPresent(manifest -> {
+        txn.get(Tables.body(name.bucket(), body)).map(Manifest::of).ifPresent(manifest -> {
             if (manifest.references() + more > 0) {
                 txn.put(
-                        Tables.body(body),
+                        Tables.body(name.bucket(), body),
                         new Manifest(manifest.references() + more, manifest.inline(), manifest.extents()).encode());
                 return;
             }
-            txn.delete(Tables.body(body));
+            txn.delete(Tables.body(name.bucket(), body));
             if (manifest.extents().size() == 1) {
                 // Without a range, the transaction can share a commit.
                 Bytes key = Tables.part(body, manifest.extents().getFirst().part());

@@ -41,7 +41,9 @@ record BucketApi(ObjectStore objects, S3Access access, ObjectLockApi locks) {
                         .addUnlessEmpty("BucketRegion", bucket.home())
                         .add(
                                 "Survives",
-                                objects.blobs().placement(bucket.home()).survives())
+                                objects.blobs()
+                                        .placement(bucket.name(), bucket.home())
+                                        .survives())
                         .add("Objects", bucket.usage().objects())
                         .add("Bytes", bucket.usage().bytes()));
         request.respond(result.addUnlessEmpty(
@@ -65,7 +67,7 @@ record BucketApi(ObjectStore objects, S3Access access, ObjectLockApi locks) {
         ObjectHeaders.refuseUnimplemented(request.headers());
         String document = request.document();
         String requested = document.isBlank() ? "" : Xml.parse(document).text("LocationConstraint");
-        boolean isRegion = objects.blobs().placement("").hasRegion(requested);
+        boolean isRegion = objects.blobs().placement(request.name.bucket(), "").hasRegion(requested);
         // Clients send the AWS region that they are configured with.
         S3Error.InvalidLocationConstraint.unless(
                 isRegion || requested.matches("|everywhere|[a-z]{2}-[a-z]+-\\d"), "No node is in that region.");

@@ -5,15 +5,20 @@ import java.security.Policy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
+import meridian.cluster.ResidencyTable;
+import meridian.component.Topics;
+import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Buckets;
+import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
 /** Bucket subresources. Each is validated on PUT and stored verbatim. */
-record BucketSettings(Buckets buckets, S3Access access) {
+record BucketSettings(Buckets buckets, S3Access access, Supplier<ResidencyTable> residencies) {
     private static final int BYTES_MAX = 16 << 10;
 
     enum Setting {
@@ -67,7 +72,7 @@ record BucketSettings(Buckets buckets, S3Access access) {
                     case Policy ->
                         BucketPolicy.parse(request.name.bucket(), document).isEmpty() ? "" : document;
                     case Website -> Website.index(document).isEmpty() ? "" : document;
-                    case Notification -> notification(request.signed.caller(), document);
+                    case Notification -> notification(request.signed.caller(), request.name, document);
                 };
         buckets.change(request.name.bucket(), bucket -> bucket.with(setting.word(), text));
         request.respond(200);
@@ -80,8 +85,14 @@ record BucketSettings(Buckets buckets, S3Access access) {
         return document.text("Status");
     }
 
-    private String notification(Caller caller, String document) {
+    private String notification(Caller caller, ObjectName bucket, String document) {
         List<NotificationRule> rules = NotificationRule.parse(document);
+        rules.forEach(rule -> residencies
+                .get()
+                .exportRefusal(BlobOwner.resourceOf(bucket), Topics.id(rule.topic()))
+                .ifPresent(reason -> {
+                    throw S3Error.InvalidArgument.because(reason + ".");
+                }));
         rules.forEach(rule -> S3Access.require(access.authorizer(caller)
                 .use("topic", Permission.Action.WRITE, Bytes.utf8(rule.topic()))
                 .isEmpty()));

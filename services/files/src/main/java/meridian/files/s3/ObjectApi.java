@@ -51,7 +51,7 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
         request.addExpirationHeader(request.bucket(), written);
     }
 
-    /** Data is copied only if it needs another placement or checksum, or if a customer key is involved. */
+    /** Data is copied only into another bucket, for another checksum, or if a customer key is involved. */
     private ObjectVersion copy(S3Request request, CopySource source, ObjectMetadata given) throws IOException {
         Function<ObjectVersion, ObjectMetadata> labels = original -> {
             CopySource.check(request, original);
@@ -68,10 +68,7 @@ record ObjectApi(ObjectStore objects, S3Access access, EncryptionApi sse) {
         if (checksum.isEmpty()
                 && !from.encryption().ofCustomer()
                 && !to.encryption().ofCustomer()
-                && objects.buckets()
-                        .get(source.name().bucket())
-                        .home()
-                        .equals(request.bucket().home())) {
+                && source.name().bucket().equals(request.name.bucket())) {
             return objects.copy(source.name(), source.version(), request.name, labels, Conditions.ofWrite(request));
         }
         ObjectStore.Opened opened =

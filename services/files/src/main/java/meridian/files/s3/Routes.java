@@ -70,7 +70,7 @@ final class Routes {
         addBuckets(
                 new BucketApi(objects, access, locks),
                 new ListApi(objects),
-                new BucketSettings(objects.buckets(), access));
+                new BucketSettings(objects.buckets(), access, objects.blobs()::residencies));
         EncryptionApi sse = new EncryptionApi(objects);
         add("GET /bucket?encryption", "GetBucketEncryption", Need.READ_BUCKET, sse::getConfiguration);
         add("PUT /bucket?encryption", "PutBucketEncryption", Need.ADMIN, sse::putConfiguration);

@@ -51,6 +51,16 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         Xml repair();
 
         void audit(AuditEntry entry);
+
+        /** Returns why this node must not serve the object. */
+        default Optional<String> residencyRefusal(ObjectName name) {
+            return Optional.empty();
+        }
+
+        /** Returns as much of the name as this node may store in its audit log. */
+        default String loggable(ObjectName name) {
+            return name.toString();
+        }
     }
 
     public S3Handler(
@@ -127,7 +137,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
                 request.user(),
                 request.exchange.from().getHostAddress(),
                 "Files/" + action.substring(0, Math.min(action.length(), 32)),
-                request.name.toString(),
+                cluster.loggable(request.name),
                 outcome,
                 reason));
     }
@@ -196,6 +206,12 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         boolean lists = found.orPolicy().equals(Optional.of(BucketPolicy.Action.ListBucket));
         Routes.Route route = lists && Website.isHomePage(bucket, request) ? routes.download() : found;
         S3Access.require(byRole || isPublic(bucket, route, request));
+        cluster.residencyRefusal(request.name)
+                .or(() -> request.header("x-amz-copy-source")
+                        .flatMap(source -> cluster.residencyRefusal(ObjectName.parse(S3Request.decodePath(source)))))
+                .ifPresent(reason -> {
+                    throw S3Error.AccessDenied.because(reason);
+                });
         if (route.need() == Routes.Need.UPLOAD) {
             ObjectLockApi.checkUpload(request, bucket, byRole, objects.instant());
         }

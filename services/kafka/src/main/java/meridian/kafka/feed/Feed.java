@@ -14,7 +14,14 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
+import meridian.cluster.ResidencyTable;
+import meridian.component.Topics;
+import meridian.kafka.HomeAssignment;
+import meridian.kafka.security.BrokerContext;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.spaces.Spaces;
+import meridian.store.Outbox;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.FeedStore.Change;
 import meridian.store.feed.FeedStore.Kind;
@@ -77,6 +84,10 @@ final class Feed implements AutoCloseable {
         return feed;
     }
 
+    private static ResidencyTable residencies() {
+        return BrokerContext.current().residencies();
+    }
+
     private boolean isOpen() {
         return closing.getCount() > 0;
     }
@@ -90,7 +101,7 @@ final class Feed implements AutoCloseable {
                     create(admin, source.topic());
                     producer.initTransactions();
                     feed(admin, producer);
-                } catch (KafkaException | ExecutionException e) {
+                } catch (KafkaException | ExecutionException | Refusal e) {
                     // Uncommitted work is discarded: the retry resumes from the last commit.
                     LOG.warn("Feed {} failed; retrying in 1 s: {}", source.name(), e.toString());
                 }
@@ -111,8 +122,10 @@ final class Feed implements AutoCloseable {
 
     private static void create(Admin admin, String topic) throws InterruptedException, ExecutionException {
         try {
-            admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty())
-                            .configs(Map.of("max.message.bytes", MESSAGE_BYTES_MAX))))
+            NewTopic wanted = residencies().of(Topics.id(topic)).restricts()
+                    ? HomeAssignment.newTopic(admin, topic, 1, residencies())
+                    : new NewTopic(topic, Optional.empty(), Optional.empty());
+            admin.createTopics(List.of(wanted.configs(Map.of("max.message.bytes", MESSAGE_BYTES_MAX))))
                     .all()
                     .get();
         } catch (ExecutionException e) {
@@ -243,17 +256,23 @@ final class Feed implements AutoCloseable {
 
     private ProducerRecord<byte[], byte[]> route(Admin admin, Change change, ProducerRecord<byte[], byte[]> message)
             throws InterruptedException, ExecutionException {
-        String error =
-                exists(admin, message.topic()) ? rejected.get(change.withoutValue()) : "The topic does not exist.";
+        String space = Spaces.id(source.space());
+        String error = exists(admin, message.topic())
+                ? residencies()
+                        .exportRefusal(space, Topics.id(message.topic()))
+                        .orElse(rejected.get(change.withoutValue()))
+                : "The topic does not exist.";
         if (error == null) {
             return message;
         }
-        if (!exists(admin, Source.Sent.UNSENT)) {
-            create(admin, Source.Sent.UNSENT);
+        String deadLetters =
+                residencies().of(space).restricts() ? Outbox.unsentTopic(source.space()) : Source.Sent.UNSENT;
+        if (!exists(admin, deadLetters)) {
+            create(admin, deadLetters);
         }
         boolean dropValue = VALUE_DROPPED.equals(rejected.get(change.withoutValue()));
-        ProducerRecord<byte[], byte[]> unsent = new ProducerRecord<>(
-                Source.Sent.UNSENT, dropValue ? null : message.key(), dropValue ? null : message.value());
+        ProducerRecord<byte[], byte[]> unsent =
+                new ProducerRecord<>(deadLetters, dropValue ? null : message.key(), dropValue ? null : message.value());
         unsent.headers()
                 .add("meridian-topic", Bytes.utf8(message.topic()).array())
                 .add(

@@ -8,6 +8,7 @@ import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.cluster.ResidencyTable;
 import org.jspecify.annotations.Nullable;
 
 /** The node state available to the broker's plug-ins. */
@@ -23,6 +24,8 @@ public interface BrokerContext {
     Access access();
 
     long unixMillis();
+
+    ResidencyTable residencies();
 
     /** Returns the caller of a connection without a login or a certificate. */
     Caller anonymous(InetAddress client);

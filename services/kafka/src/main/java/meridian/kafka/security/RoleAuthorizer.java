@@ -16,7 +16,9 @@ import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.cluster.ResidencyTable;
 import meridian.component.Grant;
+import meridian.component.Topics;
 import meridian.kafka.patch.ClientGuard;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AccessControlEntry;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.errors.KafkaStorageException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
@@ -89,6 +92,7 @@ public final class RoleAuthorizer implements Authorizer {
                 ? node.authorizer(caller).owner().isEmpty()
                 : isPublic(context, type, action.operation()) || may(caller, type, action.operation(), name);
         if (allowed) {
+            requireResidency(context, caller, action);
             requireDisk(context, type);
             return AuthorizationResult.ALLOWED;
         }
@@ -103,6 +107,25 @@ public final class RoleAuthorizer implements Authorizer {
                     action.operation() + " is not allowed"));
         }
         return AuthorizationResult.DENIED;
+    }
+
+    /** Kafka's own placement knows no residencies, so only the nodes may add replicas of a restricted topic. */
+    private void requireResidency(AuthorizableRequestContext context, Caller caller, Action action) {
+        ResidencyTable table = node.residencies();
+        if (caller instanceof Caller.Node || table.entries().isEmpty()) {
+            return;
+        }
+        if (context.requestType() == ApiKeys.ALTER_PARTITION_REASSIGNMENTS.id && table.restrictsAny()) {
+            throw new PolicyViolationException(
+                    "The cluster has residencies: move a topic with meridian kafka topic set.");
+        }
+        String name = action.resourcePattern().name();
+        if ((context.requestType() == ApiKeys.CREATE_PARTITIONS.id || context.requestType() == ApiKeys.CREATE_TOPICS.id)
+                && action.resourcePattern().resourceType() == ResourceType.TOPIC
+                && table.of(Topics.id(name)).restricts()) {
+            throw new PolicyViolationException("Topic " + name
+                    + " has a residency: create or change it with meridian kafka topic, or with its application.");
+        }
     }
 
     /** A broker's settings can name files and classes. */

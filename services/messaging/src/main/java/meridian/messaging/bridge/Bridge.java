@@ -1,10 +1,13 @@
 package meridian.messaging.bridge;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.access.Permission;
 import meridian.base.Bytes;
+import meridian.cluster.ResidencyTable;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
 import meridian.messaging.protocol.Rights;
@@ -23,12 +26,24 @@ public record Bridge(String name, String subject, String topic, boolean toTopic,
                 Permission.on("topic", toTopic ? Permission.Action.WRITE : Permission.Action.READ, Bytes.utf8(topic)));
     }
 
+    /** A pattern that begins with a wildcard can match the subjects of every application. */
+    Stream<DataFlow> flows(ResidencyTable table) {
+        String id = BridgeKind.KIND.id(name);
+        Stream<String> subjects = subject.startsWith("*.") || subject.equals(">")
+                ? table.restricted(ResidencyTable.APPLICATIONS).stream().map(ResidencyTable.APPLICATIONS::concat)
+                : Stream.of(Rights.KIND + "/" + subject);
+        return subjects.map(
+                each -> toTopic ? new DataFlow(id, each, Topics.id(topic)) : new DataFlow(id, Topics.id(topic), each));
+    }
+
     /** @throws Refusal unless the bridge may run */
     Topics topics(NodeContext node) {
         Denials.of(node.access().authorizer(Request.callerOf(owner)), permissions())
                 .ifPresent(_ -> {
                     throw new Refusal("The bridge's owner has lost a permission.");
                 });
+        ResidencyTable table = node.residencies().table();
+        DataFlow.requireAllowed(flows(table), table);
         return node.services().find(Topics.class).orElseThrow(() -> new Refusal("This node runs without Kafka."));
     }
 

@@ -15,9 +15,11 @@ import meridian.access.Authorizer;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.component.api.Change;
+import meridian.component.api.DataFlow;
 import meridian.component.api.Denials;
 import meridian.component.api.Item;
 import meridian.component.api.Quota;
@@ -50,6 +52,7 @@ public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State
         this.broker = broker;
         this.node = broker.node();
         this.start = start;
+        node.api().addFlows(table -> row("").below().values().stream().flatMap(bridge -> bridge.flows(table)));
         this.sync = node.cluster().rpc(Rpc.Spec.bulk("messaging-bridges", Boolean.class, Status[].class), _ -> {
             catchUp();
             return failing().toArray(Status[]::new);
@@ -198,5 +201,10 @@ public final class Bridges implements Resource<BridgeKind.Spec, BridgeKind.State
     @Override
     public void close() {
         unwatch.run();
+    }
+
+    @Override
+    public Stream<DataFlow> flows(String name, BridgeKind.Spec spec, ResidencyTable table) {
+        return spec.bridge(name, "").flows(table);
     }
 }

@@ -349,7 +349,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
                         rights.name(),
                         arrival.address().toString(),
                         "Messaging/" + action,
-                        target,
+                        broker.node().residencies().loggable(Rights.KIND + "/" + target, target),
                         AuditEntry.Outcome.REFUSED,
                         "permission denied"));
     }

@@ -92,6 +92,9 @@ record Logins(NodeContext node, PortConfig port) {
                     hello,
                     SqlState.INSUFFICIENT_PRIVILEGE.because("permission denied for database \"" + database + "\""));
         }
+        node.residencies().strictRefusal("databases/" + database).ifPresent(reason -> {
+            throw SqlState.INVALID_AUTHORIZATION.because(reason);
+        });
         SqlState.INVALID_AUTHORIZATION.unless(
                 login.hasValidName(), "this user's name is too long for a PostgreSQL role, or reserved");
         SqlState.INVALID_AUTHORIZATION.unless(

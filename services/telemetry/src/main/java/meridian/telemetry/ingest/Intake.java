@@ -27,7 +27,10 @@ public record Intake(
         WorkerPackage workers,
         Spools toStore,
         Optional<Spools> toForward,
-        Counters counters) {
+        Counters counters,
+        ResidencyRelay relay) {
+    /** The id of {@code telemetry.forward} in the exports of a residency. */
+    private static final String FORWARD = "endpoints/telemetry";
 
     /** The header that names a request's application. An application's own user needs none. */
     public static final String APPLICATION_HEADER = "meridian-application";
@@ -54,6 +57,9 @@ public record Intake(
                             .ifPresent(denial -> {
                                 throw new Refusal(Refusal.Code.PERMISSION_DENIED, denial);
                             });
+                    node.residencies().strictRefusal(Tenants.id(application)).ifPresent(reason -> {
+                        throw new Refusal(Refusal.Code.PERMISSION_DENIED, reason);
+                    });
                     return application;
                 });
     }
@@ -63,11 +69,20 @@ public record Intake(
     }
 
     /** Returns when the payload is on the disk. A forwarding endpoint that is down does not keep the node from storing. */
-    void accept(String application, Payload payload) {
+    public void accept(String application, Payload payload) {
         if (!tenants.existsAfterCatchUp(application)) {
             throw Refusal.notFound("application", application);
         }
-        if (toForward.isEmpty()) {
+        if (!node.residencies().allowsHere(Tenants.id(application))) {
+            relay.send(application, payload);
+            return;
+        }
+        boolean forwards = toForward.isPresent()
+                && node.residencies()
+                        .table()
+                        .exportRefusal(Tenants.id(application), FORWARD)
+                        .isEmpty();
+        if (!forwards) {
             workers.requireInstalled(node.locality().id());
         }
         if (node.diskAlarm().wasRefusing()) {
@@ -84,7 +99,7 @@ public record Intake(
                     Refusal.Code.BUSY,
                     "Too much of this application's telemetry is waiting: see telemetry.spool-size.");
         }
-        if (stores && toForward.isPresent() && !toForward.get().offer(application, payload)) {
+        if (stores && forwards && !toForward.get().offer(application, payload)) {
             counters.notForwarded().add(1);
         }
         counters.receivedBytes().add(payload.body().length());

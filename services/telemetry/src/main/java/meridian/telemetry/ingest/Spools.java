@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import meridian.base.Environment;
 import meridian.component.NodeContext;
 import meridian.server.Tasks;
@@ -96,6 +97,13 @@ public final class Spools implements AutoCloseable {
                 LOG.info("Failed to {} the telemetry of {}, and will retry: {}", name, application, Tasks.messageOf(e));
             }
         }
+    }
+
+    /** Returns those that have telemetry waiting. */
+    public Stream<String> applications() {
+        return spools.entrySet().stream()
+                .filter(each -> each.getValue().bytes() > 0)
+                .map(Map.Entry::getKey);
     }
 
     public long bytes() {

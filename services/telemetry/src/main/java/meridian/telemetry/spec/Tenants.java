@@ -15,6 +15,7 @@ import meridian.access.Permission.Action;
 import meridian.base.Amount;
 import meridian.base.Bytes;
 import meridian.cluster.JsonRow;
+import meridian.cluster.ResidencyTable;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
 import meridian.component.api.Change;
@@ -87,6 +88,10 @@ public final class Tenants implements Resource<TelemetrySpec, ResourceKind.NoSta
         return Optional.ofNullable(applications.get(application))
                 .map(ApplicationApi.Application::createdMillis)
                 .orElse(0L);
+    }
+
+    public static String id(String application) {
+        return ResidencyTable.APPLICATIONS + application;
     }
 
     public Optional<String> ownerOfResource(String id) {

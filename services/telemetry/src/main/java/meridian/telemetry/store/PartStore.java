@@ -51,7 +51,7 @@ public final class PartStore {
         this.node = node;
         this.disk = node.environment().disk();
         this.cacheFolder = cacheFolder;
-        this.cache = new ObjectCache(disk, "telemetry.cache-size", cacheBytes);
+        this.cache = new ObjectCache(disk, "telemetry.cache-size", cacheBytes).obeying(node.residencies());
         disk.delete(cacheFolder);
     }
 
@@ -182,7 +182,8 @@ public final class PartStore {
                                 .use(ObjectSource.class)
                                 .find(Buckets.SYSTEM, key)
                                 .orElseThrow(Replaced::new);
-                        ObjectCache.Entry entry = cache.pin(cacheFolder, key, part.bytes());
+                        ObjectCache.Entry entry =
+                                cache.pin(cacheFolder, key, part.bytes()).of(Tenants.id(part.application()));
                         pinned.add(entry);
                         return Optional.of(
                                 entry.fill(object, this::requireDiskSpace).toString());
@@ -201,5 +202,9 @@ public final class PartStore {
 
     void evictCopies() {
         var _ = cache.evictUnused();
+    }
+
+    public List<String> cachedResources() {
+        return cache.resources();
     }
 }

@@ -151,6 +151,7 @@ public final class PartWriter implements Spools.Destination {
 
     /** One table's failure does not hold up the others, and its next part causes another attempt. */
     void mergeChanged() {
+        changed.removeIf(each -> !node.residencies().allowsHere(Tenants.id(each.application)));
         for (Changed each : List.copyOf(changed)) {
             changed.remove(each);
             try {

@@ -28,7 +28,7 @@ import meridian.telemetry.api.TimeRange;
 import org.jspecify.annotations.Nullable;
 
 /** Selects the parts for a search, and lets the worker read them. It checks no permissions, and methods block. */
-public record Searcher(PartStore parts, WorkerProcess worker, Clock clock) {
+public record Searcher(PartStore parts, WorkerProcess worker, Scans scans, Clock clock) {
     private static final long DEFAULT_MILLIS = Duration.ofHours(1).toMillis();
     private static final TimeRange ALL_TIME =
             new TimeRange(0, Instant.parse("2200-01-01T00:00:00Z").toEpochMilli());
@@ -63,9 +63,8 @@ public record Searcher(PartStore parts, WorkerProcess worker, Clock clock) {
             Object search) {
         return chosen.isEmpty()
                 ? Optional.empty()
-                : Optional.of(parts.withFiles(
-                        chosen,
-                        files -> worker.call(method, new Scan(files, range, stepMillis, limit, Json.tree(search)))));
+                : Optional.of(scans.run(
+                        method, chosen, files -> new Scan(files, range, stepMillis, limit, Json.tree(search))));
     }
 
     /** Requests are counted by the minute, so the range grows to whole minutes, as far as those have passed. */
@@ -199,7 +198,9 @@ public record Searcher(PartStore parts, WorkerProcess worker, Clock clock) {
             return times.stream()
                     .reduce((one, other) ->
                             new TimeRange(Math.min(one.from(), other.from()), Math.max(one.to(), other.to())))
-                    .flatMap(range -> scan(TelemetryWorkerApi.TRACE, List.copyOf(chosen), range, 0, ITEMS_MAX, id))
+                    .flatMap(range -> scans.byNode(chosen).stream()
+                            .flatMap(some -> scan(TelemetryWorkerApi.TRACE, some, range, 0, ITEMS_MAX, id).stream())
+                            .reduce(Results.Trace::plus))
                     .filter(trace -> !trace.spans().isEmpty());
         });
     }

@@ -1,8 +1,10 @@
 package meridian.telemetry.api;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The answers to {@link Searches}. */
 public final class Results {
@@ -57,7 +59,15 @@ public final class Results {
     public record SpanLink(String traceId, String spanId) {}
 
     /** @param spans by their start */
-    public record Trace(List<Span> spans, boolean truncated) {}
+    public record Trace(List<Span> spans, boolean truncated) {
+        public Trace plus(Trace other) {
+            return new Trace(
+                    Stream.concat(spans.stream(), other.spans.stream())
+                            .sorted(Comparator.comparingLong(Span::startMicros))
+                            .toList(),
+                    truncated || other.truncated);
+        }
+    }
 
     /** @param level empty if it is unknown */
     public record LogRecord(

@@ -1,0 +1,120 @@
+package meridian.node.application;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
+import meridian.component.NodeContext;
+import meridian.component.api.DataFlow;
+import meridian.component.api.Declaration;
+import meridian.component.api.Denials;
+import meridian.component.api.Request;
+import meridian.component.api.ResidencyKeys;
+import meridian.component.api.ResourceHandler;
+
+/** Checks the residencies of an application file against each other and against the cluster, and stores that of the application. */
+final class ResidencyPlan {
+    private final ApplicationFile file;
+    private final NodeContext node;
+    private final String id;
+    private final Residency current;
+
+    ResidencyPlan(ApplicationFile file, NodeContext node) {
+        this.file = file;
+        this.node = node;
+        this.id = ResidencyTable.APPLICATIONS + file.name();
+        this.current = node.residencies().of(id);
+    }
+
+    /** The names that every application's role may use are parts of it, such as {@code cache/shop:*}. */
+    private List<String> parts() {
+        return AccountKind.defaults(node.report().components(), file.name()).stream()
+                .map(grant -> grant.split(" ", 2)[1].replace(' ', '/'))
+                .toList();
+    }
+
+    boolean isNeeded() {
+        return !current.equals(file.residency());
+    }
+
+    String label() {
+        return "the residency of \"" + file.name() + "\"";
+    }
+
+    Stream<ApplicationApi.Difference> differences() {
+        return Stream.of(new ApplicationApi.Difference(
+                        ApplicationApi.Verb.UPDATE,
+                        id,
+                        label(),
+                        false,
+                        ResourceChange.compare(ResidencyKeys.write(current), ResidencyKeys.write(file.residency()))))
+                .filter(_ -> isNeeded());
+    }
+
+    /** Even a new application can have content: its builds, secrets and cache keys may precede it. */
+    void apply() {
+        node.residencies().set(id, file.residency(), parts(), true);
+    }
+
+    /** Returns the residency that a resource is to have, and records its problems. */
+    Residency of(ResourceHandler<?, ?> handler, Declaration declaration) {
+        if (!handler.kind().hasResidency()) {
+            return Residency.ANYWHERE;
+        }
+        Residency wanted = declaration.residency().value();
+        Optional.of("its residency must be within that of the application: "
+                        + file.residency().describe())
+                .filter(_ -> !wanted.isWithin(file.residency()))
+                .or(() -> ResidencyKeys.implicitRemoval(
+                        handler.residencyOf(declaration.name()),
+                        wanted,
+                        current.restricts() || declaration.settings().get(ResidencyKeys.REGIONS) != null))
+                .ifPresent(problem ->
+                        file.problems().add(ApplicationFile.path(handler.kind(), declaration.name()), problem));
+        return wanted;
+    }
+
+    /** Records the problems of the application's own residency, and the flows that would violate any. */
+    void check(Request request, List<ResourceChange<?>> declared, List<ResourceChange<?>> removed) {
+        List<String> path = List.of(file.statesResidency() ? ResidencyKeys.REGIONS : "name");
+        ResidencyKeys.implicitRemoval(current, file.residency(), file.statesResidency())
+                .or(() -> ResidencyKeys.unknownRegion(file.residency(), current, Declaration.sites(node.cluster())))
+                .or(() -> Denials.ofRoot(request.user()).filter(_ -> isNeeded()))
+                .ifPresent(problem -> file.problems().add(path, problem));
+        removed.stream()
+                .filter(change -> isNeeded()
+                        && change.deletesData()
+                        && !change.handler().residencyOf(change.name()).isWithin(file.residency()))
+                .forEach(change -> file.problems()
+                        .add(path, change.label() + " would not get it: delete that first, or declare it again"));
+        ResidencyTable next = tableWith(declared);
+        for (ResourceChange<?> change : declared) {
+            report(change.flows(next), next, ApplicationFile.path(change.kind(), change.name()));
+        }
+        // A pipeline that has left the file keeps running, unless its data is deleted.
+        Set<String> replaced = Stream.concat(
+                        declared.stream(), removed.stream().filter(change -> !change.deletesData()))
+                .map(ResourceChange::id)
+                .collect(Collectors.toSet());
+        report(node.api().flowsAffectedBy(next).filter(flow -> !replaced.contains(flow.by())), next, path);
+    }
+
+    private ResidencyTable tableWith(List<ResourceChange<?>> declared) {
+        ResidencyTable next = node.residencies().table().with(id, file.residency(), parts());
+        for (ResourceChange<?> change : declared) {
+            if (change.changesResidency()) {
+                next = next.with(change.id(), change.residency(), change.kind().residencyParts(change.name()));
+            }
+        }
+        return next;
+    }
+
+    private void report(Stream<DataFlow> flows, ResidencyTable table, List<String> path) {
+        flows.flatMap(flow -> flow.refusal(table).stream())
+                .distinct()
+                .forEach(reason -> file.problems().add(path, reason));
+    }
+}

@@ -1,0 +1,83 @@
+package meridian.cache.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.access.Caller;
+import meridian.cache.engine.Command;
+import meridian.cache.engine.Slot;
+
+/**
+ * Maps one client's keys to slots and shards. The cache of each application is one more slot and shard, after those of the shared cache.
+ *
+ * @param listed the number of shards that get the commands without keys, such as SCAN. The others are of applications that the client cannot read
+ */
+record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int listed) {
+    static final String DOWN = "CLUSTERDOWN no node in the residency of some keys is reachable";
+
+    static KeySlots of(CacheCluster shared, List<ApplicationCache> applications, Caller caller) {
+        Predicate<ApplicationCache> isListed = each ->
+                each.refusal().get().isEmpty() && shared.around().rules().mayReadAll(caller, each.prefix());
+        List<ApplicationCache> ordered =
+                new ArrayList<>(applications.stream().filter(isListed).toList());
+        int listed = shared.caches().size() + ordered.size();
+        ordered.addAll(
+                applications.stream().filter(each -> !ordered.contains(each)).toList());
+        return new KeySlots(shared, ordered, listed);
+    }
+
+    int shards() {
+        return shared.caches().size() + applications.size();
+    }
+
+    /** A single shard has a single slot, so that any of its keys can be used together. */
+    int slot(byte[] key) {
+        for (int i = 0; i < applications.size(); i++) {
+            if (applications.get(i).has(key)) {
+                return Slot.COUNT + i;
+            }
+        }
+        return shared.caches().size() == 1 && !shared.redirects() ? 0 : Slot.of(key);
+    }
+
+    int shard(int slot) {
+        return slot < Slot.COUNT
+                ? Slot.shard(slot, shared.caches().size())
+                : shared.caches().size() + slot - Slot.COUNT;
+    }
+
+    /** Returns the error for a command with a key that this node may not or cannot serve. */
+    Optional<String> refusal(Command command, byte[][] args) {
+        for (int key : applications.isEmpty() ? new int[0] : command.keys().find(args)) {
+            int slot = slot(args[key]);
+            Optional<String> error = slot < Slot.COUNT
+                    ? Optional.empty()
+                    : applications
+                            .get(slot - Slot.COUNT)
+                            .refusal()
+                            .get()
+                            .map("NOPERM "::concat)
+                            .or(() -> Optional.of(DOWN).filter(_ -> isDown(shard(slot))));
+            if (error.isPresent()) {
+                return error;
+            }
+        }
+        return Optional.empty();
+    }
+
+    boolean isDown(int shard) {
+        return shard >= shared.caches().size()
+                && applications.get(shard - shared.caches().size()).isDown().getAsBoolean();
+    }
+
+    /** Returns nothing while the shard cannot serve. */
+    Optional<ClientHandler> open(int shard, Session.Line client, Caller caller) {
+        if (shard < shared.caches().size()) {
+            return shared.open(shard, client, caller);
+        }
+        ApplicationCache application = applications.get(shard - shared.caches().size());
+        application.cluster().use();
+        return application.isOpen().getAsBoolean() ? application.cluster().open(0, client, caller) : Optional.empty();
+    }
+}

@@ -1,0 +1,42 @@
+package meridian.edge.proxy;
+
+import java.util.Map;
+import java.util.stream.Stream;
+import meridian.cluster.Residencies;
+import meridian.cluster.ResidencyTable;
+import meridian.edge.route.RouteConfig;
+
+/** Finds the residencies of what a route serves. A gateway outside one of them neither caches nor logs its requests. */
+public final class RouteResidency {
+    private final Residencies residencies;
+    private volatile Map<String, String> applications = Map.of();
+
+    public RouteResidency(Residencies residencies) {
+        this.residencies = residencies;
+    }
+
+    /** Sets the applications that define services of the gateway, by the names of those. */
+    public void setApplications(Map<String, String> byService) {
+        applications = Map.copyOf(byService);
+    }
+
+    /** Returns the ids of the resources whose content the route serves. */
+    public Stream<String> resourcesOf(RouteConfig route) {
+        return Stream.concat(
+                route.bucket().map("buckets/"::concat).stream(),
+                route.services()
+                        .map(service -> applications.containsKey(service)
+                                ? ResidencyTable.APPLICATIONS + applications.get(service)
+                                : "service/" + service));
+    }
+
+    boolean mayStore(RouteConfig route) {
+        return residencies.table().entries().isEmpty() || resourcesOf(route).allMatch(residencies::allowsHere);
+    }
+
+    boolean mayServe(RouteConfig route) {
+        return mayStore(route)
+                || resourcesOf(route)
+                        .allMatch(id -> residencies.strictRefusal(id).isEmpty());
+    }
+}

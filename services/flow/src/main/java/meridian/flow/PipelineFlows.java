@@ -1,0 +1,118 @@
+package meridian.flow;
+
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.base.Address;
+import meridian.cluster.Residency;
+import meridian.cluster.ResidencyTable;
+import meridian.component.NodeContext;
+import meridian.component.Topics;
+import meridian.component.api.DataFlow;
+import meridian.pipeline.Connection;
+import meridian.pipeline.Input;
+import meridian.pipeline.Output;
+import meridian.pipeline.Pipeline;
+import meridian.server.Refusal;
+import meridian.spaces.Spaces;
+
+/** Says from where to where a pipeline copies content. Its checkpoints and internal topics make it a destination too. */
+record PipelineFlows(NodeContext node, FlowState state) {
+    /** Stands for the unknown cluster that runs a packaged job. */
+    static final String PACKAGED = "packaged";
+
+    /** @param cluster the external Flink cluster, or an empty text */
+    Stream<DataFlow> of(Pipeline pipeline, String cluster) {
+        String id = PipelineKind.KIND.id(pipeline.name());
+        List<String> destinations = Stream.of(
+                        pipeline.sinks().values().stream().map(sink -> idOf(sink.output())),
+                        pipeline.sources().values().stream()
+                                .flatMap(source -> source.rejects().stream())
+                                .map(Topics::id),
+                        Stream.of("flink/" + cluster).filter(_ -> !cluster.isEmpty()),
+                        Stream.of(id))
+                .flatMap(ids -> ids)
+                .toList();
+        return sources(pipeline).flatMap(from -> destinations.stream().map(to -> new DataFlow(id, from, to)));
+    }
+
+    /** Returns the flows of the pipelines that have not been stopped. */
+    Stream<DataFlow> all() {
+        return state.all().stream()
+                .filter(each -> each.deployment().goal() != Deployment.Goal.STOPPED)
+                .flatMap(each -> of(
+                        each.pipeline(),
+                        each.deployment().goal() == Deployment.Goal.PACKAGED
+                                ? PACKAGED
+                                : each.version().cluster()));
+    }
+
+    /** Refuses a pipeline that would violate a residency. A new one without any gets that of its sources, which this stores on request. */
+    void admit(Pipeline pipeline, String cluster, boolean stores) {
+        String id = PipelineKind.KIND.id(pipeline.name());
+        List<String> parts = PipelineKind.KIND.residencyParts(pipeline.name());
+        ResidencyTable table = node.residencies().table();
+        Residency residency = table.of(id).restricts()
+                        || state.find(pipeline.name()).isPresent()
+                ? table.of(id)
+                : sources(pipeline)
+                        .filter(source -> table.exportRefusal(source, id).isPresent())
+                        .map(table::of)
+                        .reduce(
+                                Residency.ANYWHERE,
+                                (one, other) -> one.intersect(other)
+                                        .orElseThrow(() -> new Refusal(
+                                                "The residencies of its sources have no region in common.")));
+        DataFlow.requireAllowed(of(pipeline, cluster), table.with(id, residency, parts));
+        if (stores) {
+            node.residencies().set(id, residency, parts, false);
+        }
+    }
+
+    /** Refuses a preview on a node that may not store what it reads. */
+    void requireReadableHere(Pipeline pipeline) {
+        sources(pipeline)
+                .forEach(id -> Refusal.unless(
+                        node.residencies().allowsHere(id),
+                        id + " must stay in " + node.residencies().of(id).describe() + ": use a node there."));
+    }
+
+    /** What arrives from outside the cluster counts as the pipeline's own content. */
+    private Stream<String> sources(Pipeline pipeline) {
+        String own = PipelineKind.KIND.id(pipeline.name());
+        return pipeline.inputs().values().stream()
+                .flatMap(input -> switch (input) {
+                    case Input.Topic topic -> Stream.of(Topics.id(topic.name()));
+                    case Input.Files files ->
+                        Stream.of("buckets/" + files.location().bucket());
+                    case Input.Keys keys -> Stream.of(Spaces.id(keys.space()));
+                    case Input.Webhook _ -> Stream.of(own);
+                    case Input.External external ->
+                        Stream.concat(
+                                Stream.of(own),
+                                state.connection(external.connection()).get().flatMap(Connection::databaseId).stream());
+                })
+                .distinct();
+    }
+
+    private String idOf(Output output) {
+        return switch (output) {
+            case Output.Topic topic -> Topics.id(topic.name());
+            case Output.Files files -> "buckets/" + files.location().bucket();
+            case Output.Keys keys -> Spaces.id(keys.space());
+            case Output.Cache cache -> "cache/" + cache.prefix();
+            case Output.Jdbc jdbc ->
+                state.connection(jdbc.connection())
+                        .get()
+                        .filter(this::isToMember)
+                        .flatMap(Connection::databaseId)
+                        .orElse("connections/" + jdbc.connection());
+        };
+    }
+
+    private boolean isToMember(Connection connection) {
+        String host = connection.url().getHost();
+        return new Address(host, 0).isLoopback()
+                || node.store().group().members().stream()
+                        .anyMatch(member -> member.peer().host().equals(host));
+    }
+}

@@ -1,0 +1,80 @@
+package meridian.query;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import meridian.analysis.Task;
+import meridian.base.Bytes;
+import meridian.base.NodeId;
+import meridian.cluster.Residency;
+import meridian.cluster.Rpc;
+import meridian.component.AccessFeed;
+import meridian.component.NodeContext;
+import meridian.component.RemoteAccess;
+import meridian.component.api.Request;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a job on a node that may store its sources. The result passes through the memory of this node only. */
+final class RemoteJobs {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+    private final NodeContext node;
+    private final Rpc<Start, Response> starts;
+    private final Rpc<Fetch, Response> polls;
+
+    /** @param resources those that the job is known to read. They make it move on only to regions that all of them allow */
+    private record Start(Bytes caller, Task task, Set<String> resources) {}
+
+    private record Fetch(Bytes caller, String id) {}
+
+    private record Response(QueryApi.@Nullable Status status, String error) {
+        static Response of(Supplier<QueryApi.Status> work) {
+            try {
+                return new Response(work.get(), "");
+            } catch (Refusal e) {
+                return new Response(null, Tasks.messageOf(e));
+            }
+        }
+    }
+
+    /** A job on another node, which cancels it when it is no longer polled. */
+    record Handle(NodeId node, QueryApi.Status last) {}
+
+    RemoteJobs(NodeContext node, QueryJobs jobs) {
+        this.node = node;
+        this.starts = node.cluster()
+                .rpc(
+                        Rpc.Spec.bulk("query-start", Start.class, Response.class),
+                        start -> Response.of(
+                                () -> jobs.start(requestOf(start.caller), start.task, start.resources, _ -> {})));
+        this.polls = node.cluster()
+                .rpc(
+                        Rpc.Spec.bulk("query-poll", Fetch.class, Response.class),
+                        poll -> Response.of(() -> jobs.poll(requestOf(poll.caller), poll.id)));
+    }
+
+    private Request requestOf(Bytes caller) {
+        return node.api().forwarded(RemoteAccess.decode(caller), "", "Queries/create");
+    }
+
+    Handle start(QueryJob job, Residency residency) {
+        return call(
+                starts,
+                node.residencies().nodeFor(residency),
+                new Start(AccessFeed.encode(job.request.caller()), job.task, job.access.resources()));
+    }
+
+    Handle poll(QueryJob job, Handle remote) {
+        return call(polls, remote.node, new Fetch(AccessFeed.encode(job.request.caller()), remote.last.id()));
+    }
+
+    private static <Q> Handle call(Rpc<Q, Response> rpc, NodeId on, Q request) {
+        Response response = rpc.call(on, request, TIMEOUT)
+                .exceptionally(e -> new Response(null, "The query failed on " + on + ": " + Tasks.messageOf(e)))
+                .join();
+        return new Handle(on, Optional.ofNullable(response.status).orElseThrow(() -> new Refusal(response.error)));
+    }
+}
