@@ -21,6 +21,8 @@ public final class CarrierGuard {
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final int CARRIERS_MAX = 256;
+    private static final int FILL_MAX = 65_536;
+    private static final Runnable NOTHING = () -> {};
     private static final AtomicBoolean STARTED = new AtomicBoolean();
 
     private CarrierGuard() {}
@@ -41,7 +43,10 @@ public final class CarrierGuard {
         while (!Thread.currentThread().isInterrupted()) {
             int carriers = scheduler.getParallelism();
             if (!canRun(probes)) {
-                scheduler.setParallelism(Math.min(2 * carriers, Math.max(usual, CARRIERS_MAX)));
+                if (carriers < CARRIERS_MAX) {
+                    scheduler.setParallelism(Math.min(4 * carriers, CARRIERS_MAX));
+                    fillQueue(scheduler, probes);
+                }
                 continue;
             }
             if (carriers > usual) {
@@ -54,8 +59,18 @@ public final class CarrierGuard {
         }
     }
 
+    /** The scheduler starts a carrier only when a task finds its queue empty or full, and stalled queues are not empty. */
+    private static void fillQueue(VirtualThreadSchedulerMXBean scheduler, ThreadFactory probes) {
+        Thread first = probes.newThread(NOTHING);
+        int mounted = scheduler.getMountedVirtualThreadCount();
+        first.start();
+        for (int i = 0; i < FILL_MAX && first.isAlive() && scheduler.getMountedVirtualThreadCount() <= mounted; i++) {
+            probes.newThread(NOTHING).start();
+        }
+    }
+
     private static boolean canRun(ThreadFactory probes) {
-        Thread probe = probes.newThread(() -> {});
+        Thread probe = probes.newThread(NOTHING);
         probe.start();
         try {
             return probe.join(PROBE_TIMEOUT);

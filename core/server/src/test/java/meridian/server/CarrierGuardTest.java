@@ -9,9 +9,10 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import meridian.base.Poll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Isolated
 class CarrierGuardTest {
@@ -30,13 +31,15 @@ class CarrierGuardTest {
         }
     }
 
-    @Test
+    /** The queued threads occupy the first carriers that are added. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
     @Timeout(90)
-    void a_virtual_thread_runs_although_all_carriers_wait_for_it_while_loading_classes() throws Exception {
+    void a_virtual_thread_runs_although_all_carriers_wait_for_it_while_loading_classes(int queued) throws Exception {
         int carriers = scheduler.getParallelism();
         CarrierGuard.start();
         try {
-            IntStream.range(0, carriers)
+            IntStream.range(0, carriers + queued)
                     .forEach(_ -> Tasks.supply(() -> Class.forName("java.lang.String", false, new BlockedLoader())));
             pinned.acquire(carriers);
 
