@@ -76,7 +76,7 @@ record PipelineFlows(NodeContext node, FlowState state) {
                         id + " must stay in " + node.residencies().of(id).describe() + ": use a node there."));
     }
 
-    /** What arrives from outside the cluster counts as the pipeline's own content. */
+    /** A source outside the cluster has no residency, so its content gets that of the pipeline. */
     private Stream<String> sources(Pipeline pipeline) {
         String own = PipelineKind.KIND.id(pipeline.name());
         return pipeline.inputs().values().stream()
