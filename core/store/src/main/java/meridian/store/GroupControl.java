@@ -50,7 +50,7 @@ public final class GroupControl {
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onSealed(Runnable listener) {
-        onChange(() -> engine.machine.shard().sealed(), listener);
+        engine.onChange(() -> engine.machine.shard().sealed(), listener);
     }
 
     /** Passes a read barrier, which makes {@link Store#age} small. */
@@ -65,17 +65,17 @@ public final class GroupControl {
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onCatalogueChange(Runnable listener) {
-        onChange(() -> catalogue().version(), listener);
+        engine.onChange(() -> catalogue().version(), listener);
     }
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onAccessChange(Runnable listener) {
-        onChange(() -> access().revision(), listener);
+        engine.onChange(() -> access().revision(), listener);
     }
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onFeatureLevelChange(Runnable listener) {
-        onChange(this::featureLevel, listener);
+        engine.onChange(this::featureLevel, listener);
     }
 
     /** @param listener must not block */
@@ -90,25 +90,6 @@ public final class GroupControl {
             @Override
             public void roleChanged(Role role, long term) {
                 listener.run();
-            }
-        });
-    }
-
-    private void onChange(Supplier<Object> value, Runnable listener) {
-        engine.machine.listen(new AppliedListener() {
-            private Object known = value.get();
-
-            @Override
-            public void applied(Changes changes) {
-                replaced();
-            }
-
-            @Override
-            public void replaced() {
-                if (!value.get().equals(known)) {
-                    known = value.get();
-                    listener.run();
-                }
             }
         });
     }

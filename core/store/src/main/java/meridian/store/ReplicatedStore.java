@@ -31,7 +31,6 @@ import meridian.store.log.StoreCommand;
 import meridian.store.state.History;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
-import meridian.store.watch.AuthorizedWatcher;
 import meridian.store.watch.RefusedWatcher;
 
 /**
@@ -281,7 +280,7 @@ public final class ReplicatedStore implements Store {
         return gate.get()
                 .<Watcher>map(refusal ->
                         new RefusedWatcher(refusal, History.of(engine.machine).revision()))
-                .orElseGet(() -> new AuthorizedWatcher(engine.hub.watch(visible, listener), gate));
+                .orElseGet(() -> engine.hub.watch(visible, listener, gate));
     }
 
     @Override

@@ -13,6 +13,7 @@ import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.store.lease.LeaseKeeper;
 import meridian.store.lease.LeaseRequests;
+import meridian.store.state.AppliedListener;
 import meridian.store.state.History;
 import meridian.store.state.StoreMachine;
 import meridian.store.watch.WatchHub;
@@ -65,8 +66,29 @@ final class StoreEngine implements AutoCloseable {
         this.randomness = randomness;
     }
 
+    /** Calls the listener on the thread that applies the log, whenever the value has changed. */
+    void onChange(Supplier<Object> value, Runnable listener) {
+        machine.listen(new AppliedListener() {
+            private Object known = value.get();
+
+            @Override
+            public void applied(Changes changes) {
+                replaced();
+            }
+
+            @Override
+            public void replaced() {
+                if (!value.get().equals(known)) {
+                    known = value.get();
+                    listener.run();
+                }
+            }
+        });
+    }
+
     void start() {
         machine.listen(hub);
+        onChange(() -> machine.access().revision(), hub::accessChanged);
         machine.listen(keeper);
         replicator.respond(keeper);
         Replicator.Status status = replicator.status();

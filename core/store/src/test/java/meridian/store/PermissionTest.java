@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.access.AccessChange;
 import meridian.access.AccessProblem;
 import meridian.access.Caller;
@@ -97,6 +98,24 @@ class PermissionTest {
                 assertThat(watcher.ending()).contains(DENIED);
                 assertThat(annas.watch(query, _ -> {}).ending()).contains(DENIED);
             }
+        }
+    }
+
+    @Test
+    void a_watch_without_events_is_told_of_the_revocation() {
+        try (StoreGroup group = new StoreGroup(folder, 1, StoreConfig.DEFAULT)) {
+            Store annas = group.leader().as(introduceAnna(group));
+            change(group.leader(), group, true);
+            AtomicBoolean signaled = new AtomicBoolean();
+            Watcher watcher = annas.watch(new WatchQuery(ANNAS, 0, true, true, false), _ -> signaled.set(true));
+            group.pass(Duration.ofSeconds(1));
+            assertThat(values(watcher)).isEmpty();
+            signaled.set(false);
+            change(group.leader(), group, false);
+            group.pass(Duration.ofSeconds(1));
+            assertThat(signaled).isTrue();
+            assertThat(values(watcher)).isEmpty();
+            assertThat(watcher.ending()).contains(DENIED);
         }
     }
 

@@ -5,10 +5,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import meridian.base.KeyRange;
 import meridian.base.Limit;
 import meridian.store.EventFilter;
@@ -51,6 +54,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private final WatcherMemory.Account memory;
     private final QueuedBytes queuedBytes;
     private final AtomicLong fellBehind = new AtomicLong();
+    private final AtomicBoolean isPermissionCheckPosted = new AtomicBoolean();
 
     // Guarded by the lock.
     private final Object lock = new Object();
@@ -66,6 +70,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
 
     // Confined to the hub's thread.
     private final IntervalIndex<Map<EventFilter, WatcherGroup>> index = new IntervalIndex<>();
+    private final Map<RangeWatcher, Supplier<Optional<StoreError>>> permissions = new LinkedHashMap<>();
     private volatile long dispatched;
 
     private record Sync(long revision, RangeWatcher watcher) {}
@@ -107,6 +112,29 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
                 new RangeWatcher(this, history, queuedBytes, config, query, listener, history.revision());
         post(() -> join(watcher));
         return watcher;
+    }
+
+    /** Returns a watcher that ends when the check fails. */
+    public Watcher watch(WatchQuery query, Watcher.Listener listener, Supplier<Optional<StoreError>> permission) {
+        Watcher watcher = watch(query, listener);
+        if (watcher instanceof RangeWatcher admitted) {
+            post(() -> {
+                if (admitted.ending().isEmpty()) {
+                    permissions.put(admitted, permission);
+                }
+            });
+        }
+        return new AuthorizedWatcher(watcher, permission);
+    }
+
+    /** Signals the watchers that have lost their permission, which would otherwise learn that only with their next event. */
+    public void accessChanged() {
+        if (!isPermissionCheckPosted.getAndSet(true)) {
+            post(() -> {
+                isPermissionCheckPosted.set(false);
+                permissions.forEach((watcher, permission) -> permission.get().ifPresent(_ -> watcher.signal()));
+            });
+        }
     }
 
     /** Returns the limit that refuses it, if any. From here on changes are kept for the watcher; afterwards it reads the current revision. */
@@ -287,6 +315,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     }
 
     private void remove(RangeWatcher watcher) {
+        permissions.remove(watcher);
         KeyRange range = watcher.query().range();
         EventFilter filter = EventFilter.of(watcher.query());
         Map<EventFilter, WatcherGroup> groups = index.get(range);
