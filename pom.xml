@@ -60,6 +60,7 @@
     <module>services/query</module>
     <module>services/telemetry</module>
     <module>services/deploy</module>
+    <module>services/sso</module>
     <module>examples/greeting</module>
     <module>app/main</module>
     <module>testing/chaos</module>
@@ -100,7 +101,8 @@
     <zstd.version>1.5.7-17</zstd.version>
     <brotli.version>1.24.0</brotli.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <nimbus-jose.version>10.5</nimbus-jose.version>
+    <nimbus-jose.version>10.9.1</nimbus-jose.version>
+    <nimbus-oauth.version>11.39</nimbus-oauth.version>
     <kafka.version>4.4.0</kafka.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.15</postgresql.version>
@@ -311,6 +313,11 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
+        <artifactId>meridian-sso</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
         <artifactId>meridian-telemetry</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -452,6 +459,11 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${nimbus-oauth.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

@@ -89,6 +89,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-sso</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-telemetry</artifactId>
     </dependency>
     <dependency>

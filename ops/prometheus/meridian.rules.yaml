@@ -456,6 +456,16 @@ groups:
           summary: "{{ $labels.instance }} skips health checks"
           description: "They keep their last status. Shorten their timeouts, or raise `registry.checks.concurrent-max`."
 
+  - name: meridian-sso
+    rules:
+      - alert: MeridianIdentityProviderDown
+        expr: avg_over_time(meridian_sso_provider_up[3m]) < 0.5
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the identity provider {{ $labels.provider }}"
+          description: People cannot log in, and their sessions will end. `meridian sso provider list` shows the error.
+
   - name: meridian-telemetry
     rules:
       - alert: MeridianTelemetryFailing

@@ -81,6 +81,17 @@ async function main(): Promise<void> {
     kindOf(new api.RolesApi(configuration), "roles", "roleSpec"),
   );
   await create<api.UserSpec>("users", "anna", { roles: ["reader"], password: "secret" }, kindOf(new api.UsersApi(configuration), "users", "userSpec"));
+  await create<api.ProviderSpec>(
+    "providers",
+    "ci",
+    {
+      issuer: "https://ci.example",
+      audience: "meridian",
+      jwks: '{"keys":[{"kty":"EC","x":"wv6XKV12GnvW81gWpE1xEZ_ct0-apqDS083a69AIqz0","y":"Zt-CUTjpgVwyB36I6iWVoD00c55XS_i-QpWr0uq9HSk","crv":"P-256"}]}',
+      rules: [{ claims: { sub: "job" }, roles: ["reader"] }],
+    },
+    kindOf(new api.ProvidersApi(configuration), "providers", "providerSpec"),
+  );
   await create<api.ConnectionSpec>(
     "connections",
     "crm",

@@ -14,17 +14,7 @@ order() (
 )
 
 step start
-(umask 077 && openssl rand -hex 32 >"$SCRATCH/master.key")
-cat >"$SCRATCH/settings.yaml" <<END
-encryption: {key-file: $SCRATCH/master.key, keyring: $SCRATCH/keyring}
-backup: {to: {url: $SCRATCH/backups}, every: 0s}
-autoscale: {process: {enabled: true}}
-END
-"$meridian" encryption init --config "$SCRATCH/settings.yaml"
-"$meridian" up --secure --config "$SCRATCH/settings.yaml"
-MERIDIAN_NEW_PASSWORD=$(openssl rand -hex 16) "$meridian" user add root
-"$meridian" user grant root root
-"$meridian" access on
+. $application/cluster.sh "$meridian"
 "$meridian" apply $application/shop.yaml
 "$meridian" cert client app-shop
 "$meridian" env --app shop >"$SCRATCH/variables"

@@ -2,10 +2,13 @@ import { useState } from "preact/hooks";
 import type { Session } from "./types";
 import { type RequestError, send, session } from "./node";
 import { focus, Notice } from "./pieces/pieces";
+import { written } from "./place";
+import { useRequest } from "./request";
 
 export function Login() {
   const [failure, setFailure] = useState<string>();
   const [busy, setBusy] = useState(false);
+  const providers = useRequest<string[]>("sso/providers").value ?? [];
   document.title = "Log in · Meridian";
 
   async function submit(event: SubmitEvent): Promise<void> {
@@ -25,7 +28,12 @@ export function Login() {
     <main class="login">
       <form onSubmit={submit}>
         <h1>Meridian</h1>
-        <p>Log in as one of the cluster's users.</p>
+        {providers.map((provider) => (
+          <a key={provider} class="btn go provider" href={`/api/sso/login${written({ provider, to: `/console/${location.hash}` })}`}>
+            Log in with {provider}
+          </a>
+        ))}
+        <p>{providers.length > 0 ? "Or log in as a local user." : "Log in as one of the cluster's users."}</p>
         {failure && <Notice state="bad">{failure}</Notice>}
         <label>
           User
@@ -35,7 +43,7 @@ export function Login() {
           Password
           <input class="field" name="password" type="password" autocomplete="current-password" required />
         </label>
-        <button class="btn go" disabled={busy}>
+        <button class={providers.length > 0 ? "btn" : "btn go"} disabled={busy}>
           Log in
         </button>
       </form>

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NegotiationType;
@@ -38,11 +39,15 @@ import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
 import meridian.cli.local.OwnerSecret;
 import meridian.command.ApiClient;
+import meridian.command.ApiFailure;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.command.SavedLogin;
+import meridian.component.api.Api;
+import meridian.server.Refusal;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -89,7 +94,8 @@ final class RemoteOptions implements Remote {
             names = "--user",
             paramLabel = "NAME",
             description = "User name. The password comes from " + PasswordSource.OWN
-                    + " or a prompt. Without --user, a token in " + PasswordSource.TOKEN + " identifies the user.")
+                    + " or a prompt. Without --user, a token in " + PasswordSource.TOKEN
+                    + " or that of `meridian login` identifies the user.")
     private @Nullable String user;
 
     @Option(
@@ -149,7 +155,9 @@ final class RemoteOptions implements Remote {
 
     private void use(Contexts.Context context) {
         endpoints = context.get("endpoints").orElse(null);
-        user = user == null ? context.get("user").orElse(null) : user;
+        user = user == null && (endpoints == null || savedLogin().isEmpty())
+                ? context.get("user").orElse(null)
+                : user;
         if (authorities == null) {
             authorities = context.get("cacert").map(Path::of).orElse(null);
             certificate = context.get("cert").map(Path::of).orElse(null);
@@ -168,7 +176,57 @@ final class RemoteOptions implements Remote {
                         0,
                         (_, channel) -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds()))
                                 .logIn(name, password(name))))
-                .orElseGet(passwords::token);
+                .orElseGet(this::apiToken);
+    }
+
+    @Override
+    public Optional<String> apiToken() {
+        return activeLogin().map(SavedLogin::token).or(passwords::token);
+    }
+
+    @Override
+    public Optional<SavedLogin> activeLogin() {
+        boolean hasOtherToken = passwords
+                .token()
+                .filter(token -> environment
+                        .apply(SavedLogin.VARIABLE)
+                        .filter(id -> token.contains("_" + id + "_"))
+                        .isEmpty())
+                .isPresent();
+        return hasOtherToken || user().isPresent() ? Optional.empty() : savedLogin();
+    }
+
+    @Override
+    public Optional<SavedLogin> savedLogin() {
+        return disk.exists(LoginFile.folder(contexts)) ? loginFile().read() : Optional.empty();
+    }
+
+    @Override
+    public void saveLogin(Optional<SavedLogin> login) {
+        login.ifPresentOrElse(loginFile()::write, loginFile()::delete);
+    }
+
+    private LoginFile loginFile() {
+        complete();
+        return LoginFile.of(
+                contexts,
+                endpoints != null
+                        ? endpoints
+                        : cluster.config()
+                                .orElseGet(cluster::folder)
+                                .toAbsolutePath()
+                                .normalize()
+                                .toString());
+    }
+
+    @Override
+    public ApiClient anonymous() {
+        complete();
+        return anonymous(reachable(0));
+    }
+
+    private ApiClient anonymous(Address node) {
+        return new ApiClient(node.toString(), tls().map(files -> () -> sockets(files)), Optional.empty());
     }
 
     @Override
@@ -192,9 +250,19 @@ final class RemoteOptions implements Remote {
         try {
             return work.apply(address, channel);
         } catch (StatusRuntimeException e) {
+            requireLoginValid(e.getStatus().getCode() != Status.Code.UNAUTHENTICATED);
             throw new Failure(explain(e, address.toString()), e);
+        } catch (ApiFailure e) {
+            requireLoginValid(!e.is(Refusal.Code.UNAUTHENTICATED));
+            throw e;
         } finally {
             Optional.ofNullable(opened.get()).ifPresent(ManagedChannel::shutdownNow);
+        }
+    }
+
+    private void requireLoginValid(boolean accepted) {
+        if (!accepted && activeLogin().isPresent()) {
+            throw new Failure("Your login has ended: run ./meridian login again, or ./meridian logout to forget it.");
         }
     }
 
@@ -207,13 +275,19 @@ final class RemoteOptions implements Remote {
     }
 
     private ClusterConnection session(Address node, Channel channel) {
-        ApiClient api = new ApiClient(node.toString(), tls().map(files -> () -> sockets(files)), Optional.empty());
-        ClusterConnection session =
-                new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds()), givenTimeout != null, api);
+
+        ClusterConnection session = new ClusterConnection(
+                channel, Duration.ofSeconds(timeoutSeconds()), givenTimeout != null, anonymous(node));
         if (space != null) {
             session = session.with("meridian-space", space);
         }
-        Optional<String> login = user == null ? passwords.token() : session.logIn(user, password(user));
+        Optional<String> login = user == null ? apiToken() : session.logIn(user, password(user));
+        // While access control is off, a saved login proves nothing, and must not displace the owner's secret.
+        if (activeLogin().isPresent()
+                && ownerSecret(node).isPresent()
+                && Api.CURRENT_USER.send(session.with(login.orElseThrow())).isEmpty()) {
+            login = Optional.empty();
+        }
         return login.or(() -> ownerSecret(node)).map(session::with).orElse(session);
     }
 
@@ -234,7 +308,7 @@ final class RemoteOptions implements Remote {
                 endpoint + " cannot do this now: " + text
                         + (isNothingDone(response.getTrailers(), text) ? "" : ". " + ApiClient.MAY_HAVE_HAPPENED);
             case UNIMPLEMENTED -> endpoint + " cannot do this: " + text;
-            default -> text + (isLoginMissing(text) ? " (log in with --user NAME)" : "");
+            default -> text + (isLoginMissing(text) ? " (log in with --user NAME, or with ./meridian login)" : "");
         };
     }
 

@@ -15,9 +15,11 @@ import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
+import meridian.component.ComponentServices;
 import meridian.component.ConsolePage;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.SingleSignOn;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
@@ -43,6 +45,7 @@ final class SessionPage {
     private final Store store;
     private final AuditTrail audit;
     private final AccessControl access;
+    private final ComponentServices services;
 
     SessionPage(NodeContext node, AdminAuth guard, List<ConsolePage> declared) {
         this.declared = declared;
@@ -50,6 +53,7 @@ final class SessionPage {
         this.store = node.store();
         this.audit = node.audit();
         this.access = node.access();
+        this.services = node.services();
     }
 
     AdminResponse show(AdminRequest question) {
@@ -75,7 +79,7 @@ final class SessionPage {
             audit.record(entry(user, question, AuditEntry.Outcome.ALLOWED, ""));
             Caller caller =
                     HttpException.unless(store.accounts().identify(token)).value();
-            return describe(caller, true).with("set-cookie", cookie(question, token, ""));
+            return describe(caller, true).with("set-cookie", question.tokenCookie(token));
         } catch (HttpException e) {
             audit.record(entry(user, question, AuditEntry.Outcome.REFUSED, String.valueOf(e.getMessage())));
             // Not reported as an expired login, which the guard would audit a second time.
@@ -94,6 +98,8 @@ final class SessionPage {
 
     /** Tokens are not in the replicated state, so the logout is sent to every node. */
     AdminResponse logOut(AdminRequest question, NodeQueries nodes) {
+        services.find(SingleSignOn.class)
+                .ifPresent(service -> service.logOut(question.token().orElse(""), question.from()));
         Optional<String> token = question.token().filter(access::logOut);
         if (token.isPresent()) {
             try {
@@ -102,13 +108,7 @@ final class SessionPage {
                 Thread.currentThread().interrupt();
             }
         }
-        return AdminResponse.json(AdminResponse.OK, Json.object())
-                .with("set-cookie", cookie(question, "", "; Max-Age=0"));
-    }
-
-    private static String cookie(AdminRequest question, String token, String more) {
-        return AdminRequest.TOKEN_COOKIE + "=" + token + "; Path=/api; HttpOnly; SameSite=Strict"
-                + (question.secure() ? "; Secure" : "") + more;
+        return AdminResponse.json(AdminResponse.OK, Json.object()).with("set-cookie", question.tokenCookie(""));
     }
 
     private AdminResponse describe(Caller caller, boolean requiresLogin) {

@@ -18,6 +18,7 @@ import meridian.postgres.PostgresComponent;
 import meridian.query.QueryComponent;
 import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
+import meridian.sso.SsoComponent;
 import meridian.telemetry.TelemetryComponent;
 import meridian.time.TimeComponent;
 import meridian.zookeeper.ZooKeeperComponent;
@@ -30,6 +31,7 @@ public final class Components {
             new TracingComponent(),
             new SpacesComponent(),
             new EtcdComponent(),
+            new SsoComponent(),
             new KafkaComponent(),
             new CacheComponent(),
             new FilesComponent(),

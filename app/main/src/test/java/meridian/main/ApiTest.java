@@ -53,8 +53,8 @@ class ApiTest {
     private static final Path DOCUMENT = Path.of("../../docs/openapi.json");
     private static final String SECRET = "hush";
 
-    /** These need no login, because they only use files or processes of this machine, or its nodes' public status. */
-    private static final String LOCAL = "up|status|doctor|env|access secret|context set|member invite";
+    /** These need no login, because they obtain one, or only use files or processes of this machine, or its nodes' public status. */
+    private static final String LOCAL = "up|status|doctor|env|access secret|context set|member invite|login|logout";
 
     /** These need a Redis server or psql. */
     private static final String OTHER_PROGRAMS = "cache import|sql shell";
@@ -152,11 +152,23 @@ class ApiTest {
     }
 
     @Test
-    void every_endpoint_needs_a_login() {
-        assertThat(routes("hush-space")).allSatisfy(route -> {
-            assertThat(send("", route, "{}").status).as(route).isEqualTo(401);
-            assertThat(send("wrong", route, "{}").status).as(route).isEqualTo(401);
-        });
+    void every_endpoint_needs_a_login_except_those_that_give_one() {
+        assertThat(routes("x"))
+                .filteredOn(ApiCall::isPublic)
+                .containsExactly(
+                        "POST login/authorize",
+                        "POST login/code",
+                        "POST login/device",
+                        "POST login/device-poll",
+                        "POST login/end",
+                        "POST login/exchange",
+                        "GET login/providers");
+        assertThat(routes("hush-space"))
+                .filteredOn(route -> !ApiCall.isPublic(route))
+                .allSatisfy(route -> {
+                    assertThat(send("", route, "{}").status).as(route).isEqualTo(401);
+                    assertThat(send("wrong", route, "{}").status).as(route).isEqualTo(401);
+                });
     }
 
     @Test
@@ -165,7 +177,7 @@ class ApiTest {
             Response response = send(anna, route, "{}");
             assertThat(response.body.toString()).as(route).doesNotContain(SECRET);
             // A user has no job to poll or to cancel.
-            if (!route.startsWith("GET") && !route.startsWith("POST queries/x/")) {
+            if (!route.startsWith("GET") && !ApiCall.isPublic(route) && !route.startsWith("POST queries/x/")) {
                 assertThat(response.status).as(route).isEqualTo(403);
             }
         });

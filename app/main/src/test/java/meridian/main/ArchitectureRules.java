@@ -92,6 +92,7 @@ final class ArchitectureRules {
                             "component",
                             "node",
                             "pipeline")),
+            Map.entry("sso", List.of("base", "server", "access", "store", "command", "cluster", "component")),
             Map.entry("autoscale", List.of("base", "server", "access", "store", "command", "cluster", "component")),
             Map.entry(
                     "messaging",
@@ -247,6 +248,7 @@ final class ArchitectureRules {
                             "zookeeper",
                             "autoscale",
                             "deploy",
+                            "sso",
                             "backup",
                             "telemetry",
                             "etcd",
@@ -418,11 +420,11 @@ final class ArchitectureRules {
 
     /**
      * Wait for a condition with a timeout instead of sleeping. Exempt: an initial member polling peers that may not
-     * have started yet, and the time client, which must rate-limit its polls.
+     * have started yet, and the time client and the device login, whose protocols prescribe a pause between polls.
      */
     static final ArchRule NO_SLEEP = noClasses()
             .that(resideInAPackage("meridian..")
-                    .and(not(named("meridian.raft.ClusterBootstrap", "meridian.time.ntp.NtpQuery"))))
+                    .and(not(named("meridian.raft.ClusterBootstrap", "meridian.time.ntp.NtpQuery", "meridian.sso.command.LoginCommand"))))
             .should()
             .callMethod(Thread.class, "sleep", long.class)
             .orShould()

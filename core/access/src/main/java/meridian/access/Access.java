@@ -58,6 +58,15 @@ public final class Access {
             roles = List.copyOf(roles);
         }
 
+        /** Returns its owner at an identity provider; nothing for a local user. */
+        public Optional<ExternalId> external() {
+            return ExternalId.parse(hash);
+        }
+
+        public boolean hasPassword() {
+            return !hash.isEmpty() && external().isEmpty();
+        }
+
         boolean isRoot() {
             return roles.contains(ROOT);
         }
@@ -146,6 +155,11 @@ public final class Access {
 
     public Optional<Role> role(String name) {
         return Optional.ofNullable(roles.get(name));
+    }
+
+    /** Returns whether a user can have the role. The role {@code root} need not be created. */
+    public boolean isGrantable(String role) {
+        return role.equals(ROOT) || roles.containsKey(role);
     }
 
     /** Returns the changes that rebuild the same users, roles and permissions from {@link #EMPTY}; tokens are excluded. */

@@ -1,5 +1,6 @@
 package meridian.access;
 
+import java.util.List;
 import meridian.base.Bytes;
 
 /** A change of users, roles or permissions. Passwords are only included as hashes. */
@@ -54,4 +55,10 @@ public sealed interface AccessChange {
     }
 
     record RevokeToken(String id) implements AccessChange {}
+
+    /** Changes the expiry of a token, unless it has been revoked. */
+    record RenewToken(String id, long expiresMillis) implements AccessChange {}
+
+    /** Creates a user of an identity provider, or replaces its roles. It fails if the name has another owner. Unknown roles are ignored. */
+    record SetExternalUser(String name, ExternalId owner, List<String> roles) implements AccessChange {}
 }

@@ -34,6 +34,8 @@ public final class AccessCodec {
     private static final int CREATE_TOKEN = 12;
     private static final int REVOKE_TOKEN = 13;
     private static final int REVOKE_OTHER_PERMISSION = 14;
+    private static final int RENEW_TOKEN = 15;
+    private static final int SET_EXTERNAL_USER = 16;
 
     /** The index of an action is its code. */
     private static final List<Permission.Action> ACTIONS = List.of(
@@ -99,6 +101,14 @@ public final class AccessCodec {
                 writeToken(writer, new Access.Token(token, hash));
             }
             case AccessChange.RevokeToken(String id) -> writer.u8(REVOKE_TOKEN).text(id);
+            case AccessChange.RenewToken(String id, long expiresMillis) ->
+                writer.u8(RENEW_TOKEN).text(id).varint(expiresMillis);
+            case AccessChange.SetExternalUser(String name, ExternalId owner, List<String> roles) ->
+                writer.u8(SET_EXTERNAL_USER)
+                        .text(name)
+                        .text(owner.provider())
+                        .text(owner.subject())
+                        .list(roles, writer::text);
         }
     }
 
@@ -121,6 +131,10 @@ public final class AccessCodec {
                 new AccessChange.RevokePermission(reader.text(), reader.text(), reader.bytes(), reader.bytes());
             case CREATE_TOKEN -> readCreation(reader);
             case REVOKE_TOKEN -> new AccessChange.RevokeToken(reader.text());
+            case RENEW_TOKEN -> new AccessChange.RenewToken(reader.text(), reader.varint());
+            case SET_EXTERNAL_USER ->
+                new AccessChange.SetExternalUser(
+                        reader.text(), new ExternalId(reader.text(), reader.text()), list(reader, ByteReader::text));
             default -> throw new Malformed("an unknown change of access " + tag);
         };
     }

@@ -55,6 +55,8 @@ public final class AccessOverlay {
                 revoke(role, kind, name, end);
             case AccessChange.CreateToken(ApiToken token, Bytes hash) -> createToken(new Access.Token(token, hash));
             case AccessChange.RevokeToken(String id) -> revokeToken(id);
+            case AccessChange.RenewToken(String id, long expiresMillis) -> renewToken(id, expiresMillis);
+            case AccessChange.SetExternalUser wanted -> setExternalUser(wanted);
         };
     }
 
@@ -93,6 +95,9 @@ public final class AccessOverlay {
 
     private Optional<AccessProblem> changePassword(String name, String hash) {
         Optional<Access.User> user = now.user(name);
+        if (user.flatMap(Access.User::external).isPresent()) {
+            return Optional.of(AccessProblem.INVALID_MANAGEMENT);
+        }
         return user.isEmpty()
                 ? Optional.of(AccessProblem.USER_NOT_FOUND)
                 : replace(user.get().withHash(hash, now.revision() + 1));
@@ -103,7 +108,7 @@ public final class AccessOverlay {
         if (user.isEmpty()) {
             return Optional.of(AccessProblem.USER_NOT_FOUND);
         }
-        if (!role.equals(Access.ROOT) && now.role(role).isEmpty()) {
+        if (!now.isGrantable(role)) {
             return Optional.of(AccessProblem.ROLE_NOT_FOUND);
         }
         return user.get().roles().contains(role)
@@ -192,6 +197,34 @@ public final class AccessOverlay {
         return now.token(id).isEmpty()
                 ? Optional.of(AccessProblem.TOKEN_NOT_FOUND)
                 : done(now.withTokens(tokens -> tokens.remove(id)));
+    }
+
+    private Optional<AccessProblem> renewToken(String id, long expiresMillis) {
+        Optional<Access.Token> token = now.token(id);
+        if (token.isEmpty()) {
+            return Optional.of(AccessProblem.TOKEN_NOT_FOUND);
+        }
+        Access.Token renewed = new Access.Token(
+                token.get().content().withExpiry(expiresMillis), token.get().hash());
+        return done(now.withTokens(tokens -> tokens.put(id, renewed)));
+    }
+
+    private Optional<AccessProblem> setExternalUser(AccessChange.SetExternalUser wanted) {
+        Optional<Access.User> current = now.user(wanted.name());
+        if (current.isPresent() && !current.get().external().equals(Optional.of(wanted.owner()))) {
+            return Optional.of(AccessProblem.USER_EXISTS);
+        }
+        List<String> roles = wanted.roles().stream()
+                .filter(now::isGrantable)
+                .distinct()
+                .sorted()
+                .toList();
+        Access.User user = new Access.User(
+                wanted.name(),
+                wanted.owner().encode(),
+                roles,
+                current.map(Access.User::since).orElse(now.revision() + 1));
+        return current.equals(Optional.of(user)) ? Optional.empty() : replace(user);
     }
 
     private Optional<AccessProblem> replace(Access.User user) {

@@ -26,7 +26,7 @@ public enum AccessProblem {
     /** The user has reached the token limit. */
     TOO_MANY_TOKENS,
     TOKEN_TITLE_TOO_LONG,
-    /** The change would leave access control on without any administrator. */
+    /** The change would leave access control on without any administrator, or give a password to the user of an identity provider. */
     INVALID_MANAGEMENT,
     /** Access control is off, and the caller has not presented the owner's secret. */
     OWNER_REQUIRED;

@@ -10,6 +10,10 @@ package meridian.access;
 public record ApiToken(String id, String user, String title, long createdMillis, long expiresMillis) {
     public static final long NEVER = 0;
 
+    public ApiToken withExpiry(long unixMillis) {
+        return new ApiToken(id, user, title, createdMillis, unixMillis);
+    }
+
     public boolean hasEnded(long unixMillis) {
         return expiresMillis != NEVER && expiresMillis <= unixMillis;
     }

@@ -124,7 +124,9 @@ public final class Authorizer {
                     AccessChange.AddRole _,
                     AccessChange.DeleteRole _,
                     AccessChange.GrantPermission _,
-                    AccessChange.RevokePermission _ -> admin();
+                    AccessChange.RevokePermission _,
+                    AccessChange.RenewToken _,
+                    AccessChange.SetExternalUser _ -> admin();
         };
     }
 

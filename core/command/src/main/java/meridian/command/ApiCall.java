@@ -63,6 +63,11 @@ public record ApiCall<Q, R>(String route, String summary, Class<Q> request, Clas
         return route.substring(route.indexOf(' ') + 1);
     }
 
+    /** Returns whether a route needs no login. Only those below {@code login/} need none. */
+    public static boolean isPublic(String route) {
+        return route.startsWith("login/", route.indexOf(' ') + 1);
+    }
+
     public boolean isNamed() {
         return route.contains(NAME);
     }

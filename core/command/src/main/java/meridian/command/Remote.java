@@ -25,8 +25,23 @@ public interface Remote {
     /** Returns the configured user name. */
     Optional<String> user();
 
-    /** Returns a token for other protocols: from a new login of the configured user, or from the environment. */
+    /** Returns a token for other protocols: from a new login of the configured user, or else {@link #apiToken}. */
     Optional<String> token();
+
+    /** Returns the token of the environment, or of {@link #activeLogin}. */
+    Optional<String> apiToken();
+
+    /** Returns the saved login, unless {@code --user} or a token in the environment takes precedence. */
+    Optional<SavedLogin> activeLogin();
+
+    /** Returns what {@code meridian login} has stored for this cluster, unless it has ended. */
+    Optional<SavedLogin> savedLogin();
+
+    /** Stores the login for this cluster, or deletes the stored one. */
+    void saveLogin(Optional<SavedLogin> login);
+
+    /** Returns a client of a reachable node that sends neither a password nor a token. */
+    ApiClient anonymous();
 
     /** Returns the owner's secret of the node that {@link #with} connects to, if it runs on this machine and this user may read it. */
     Optional<String> ownerSecret();

@@ -80,8 +80,16 @@ public final class AccessFeed {
     }
 
     private Bytes login(RemoteAccess.Login login) throws InterruptedException, ExecutionException {
+        // No token of the cluster contains a dot, and every JWT does.
+        String secret = login.name().isEmpty() && login.secret().contains(".")
+                ? node.services()
+                        .find(SingleSignOn.class)
+                        .map(service ->
+                                service.exchange(login.secret(), login.host()).secret())
+                        .orElse("")
+                : login.secret();
         Optional<Caller> caller =
-                node.access().login(login.name(), login.secret(), login.host()).get();
+                node.access().login(login.name(), secret, login.host()).get();
         // The child must know the user before the user's first request.
         send();
         return caller.map(AccessFeed::encode).orElse(Bytes.EMPTY);

@@ -86,6 +86,12 @@ public record AdminRequest(
         return header("authorization").map(AdminRequest::token).or(this::tokenOfBrowser);
     }
 
+    /** Returns the header {@code Set-Cookie} that stores a token in this request's browser. An empty token deletes the cookie. */
+    public String tokenCookie(String token) {
+        return TOKEN_COOKIE + "=" + token + "; Path=/api; HttpOnly; SameSite=Strict" + (secure ? "; Secure" : "")
+                + (token.isEmpty() ? "; Max-Age=0" : "");
+    }
+
     private Optional<String> tokenOfBrowser() {
         return header("cookie").stream()
                 .flatMap(sent -> ServerCookieDecoder.LAX.decode(sent).stream())

@@ -110,7 +110,12 @@ final class Logins implements AutoCloseable {
             return new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.LOCKED_OUT));
         }
         Optional<Access.User> user = access.user(attempt.name);
-        if (!Passwords.matches(attempt.password, user.map(Access.User::hash).orElse("")) || user.isEmpty()) {
+        if (!Passwords.matches(
+                        attempt.password,
+                        user.filter(Access.User::hasPassword)
+                                .map(Access.User::hash)
+                                .orElse(""))
+                || user.isEmpty()) {
             failures.failed(attempt.name, client);
             return new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.LOGIN_FAILED));
         }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.access.AuditTrail;
 import meridian.component.Formats;
 import meridian.component.ObjectSource;
@@ -20,6 +21,8 @@ import meridian.edge.cache.CacheConfig;
 import meridian.edge.cache.CachePolicy;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.cache.Purge;
+import meridian.edge.guard.BrowserLogin;
+import meridian.edge.guard.ClusterUsers;
 import meridian.edge.proxy.BuiltInHandler;
 import meridian.edge.purge.PurgeHandler;
 import meridian.edge.purge.Purger;
@@ -144,6 +147,12 @@ final class CdnPlanner implements AutoCloseable {
     /** @throws IllegalArgumentException if the configuration needs a node, and there is none */
     List<BuiltInHandler> builtIns(GatewayConfig config) {
         List<BuiltInHandler> handlers = new ArrayList<>();
+        if (Stream.concat(Stream.of(config.guard()), config.routes().stream().flatMap(route -> route.guard().stream()))
+                .anyMatch(guard -> guard.login().isPresent())) {
+            context.users()
+                    .flatMap(ClusterUsers::sessions)
+                    .ifPresent(sessions -> handlers.add(request -> BrowserLogin.handle(sessions, request)));
+        }
         if (config.cache().acceptsPurges()) {
             AuditTrail audit = context.node().map(it -> it.context().audit()).orElse(AuditTrail.NONE);
             handlers.add(new PurgeHandler(config.cache(), context.users(), purger, audit));

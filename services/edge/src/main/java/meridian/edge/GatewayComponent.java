@@ -27,6 +27,7 @@ import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.ServiceDirectory;
 import meridian.component.ServiceRoutes;
+import meridian.component.SingleSignOn;
 import meridian.component.api.Endpoints;
 import meridian.component.api.ResourceKind;
 import meridian.edge.acme.AcmeCertificate;
@@ -112,8 +113,8 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 node.metrics(),
                 Optional.of(node.loops()),
                 node.services().find(Tracer.class),
-                Optional.of(
-                        token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))),
+                Optional.of(new NodeUsers(
+                        access, node.services().find(SingleSignOn.class).map(SingleSignOn::gateway))),
                 Optional.of(host));
         ApplicationRoutes routes = new ApplicationRoutes(node, config.limits);
         try {
@@ -245,6 +246,13 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         @Override
         public void close() {
             stop.run();
+        }
+    }
+
+    private record NodeUsers(AccessControl access, Optional<SingleSignOn.Gateway> sessions) implements ClusterUsers {
+        @Override
+        public Optional<ClusterUsers.User> of(String token) {
+            return access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()));
         }
     }
 }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.access.AccessKey;
+import meridian.access.ApiToken;
 import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.access.Permission;
@@ -22,6 +23,7 @@ import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
+import meridian.component.SingleSignOn;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
@@ -172,17 +174,20 @@ record FilesPages(
         }
     }
 
+    private ApiToken.Issued linkToken(Caller caller) {
+        String title = "link to a file";
+        return SingleSignOn.ofSession(node, caller)
+                .map(service -> service.createToken(caller, title, LINK))
+                .orElseGet(() -> HttpException.unless(
+                                node.store().as(caller).accounts().createToken(Caller.nameOf(caller), title, LINK))
+                        .value());
+    }
+
     /** Signed with a user token that expires with the link. */
     private ObjectNode share(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.READ, name));
         AccessKey key = access.users().known().enabled()
-                ? access.underMasterKey()
-                        .apply(AccessKey.of(HttpException.unless(node.store()
-                                        .as(caller)
-                                        .accounts()
-                                        .createToken(Caller.nameOf(caller), "link to a file", LINK))
-                                .value()
-                                .secret()))
+                ? access.underMasterKey().apply(AccessKey.of(linkToken(caller).secret()))
                 : AccessKey.OPEN;
         node.audit()
                 .record(new AuditEntry(

@@ -23,6 +23,7 @@ import meridian.component.ObjectSource;
 import meridian.component.PendingRestore;
 import meridian.component.ResourceImpact;
 import meridian.component.RunningComponent;
+import meridian.component.SingleSignOn;
 import meridian.component.Startup;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Blobs;
@@ -233,6 +234,11 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     public void open() {
         S3Error.ServiceUnavailable.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
         metadata.open();
+    }
+
+    @Override
+    public Optional<SingleSignOn> singleSignOn() {
+        return node.services().find(SingleSignOn.class);
     }
 
     @Override

@@ -34,6 +34,7 @@ final class BrokerSettings {
     private static final String NODE_MECHANISM = "SCRAM-SHA-256";
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+    private static final String BEARER = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required";
 
     /** Small defaults, since the node runs other services. {@code kafka.settings} overrides them. */
     private static final Map<String, String> SMALL = Map.ofEntries(
@@ -182,9 +183,11 @@ final class BrokerSettings {
         settings.put("authorizer.class.name", RoleAuthorizer.class.getName());
         settings.put("principal.builder.class", PrincipalBuilder.class.getName());
 
-        settings.put("sasl.enabled.mechanisms", "PLAIN");
+        settings.put("sasl.enabled.mechanisms", "PLAIN,OAUTHBEARER");
         settings.put(of(LOGINS, "plain.sasl.server.callback.handler.class"), PasswordCheck.class.getName());
         settings.put(of(LOGINS, "plain.sasl.jaas.config"), PLAIN + ";");
+        settings.put(of(LOGINS, "oauthbearer.sasl.server.callback.handler.class"), PasswordCheck.class.getName());
+        settings.put(of(LOGINS, "oauthbearer.sasl.jaas.config"), BEARER + ";");
         for (String listener : List.of(CLIENTS, LOGINS)) {
             tls.clients.ifPresent(files -> ReloadedTls.forServer(
                             files,

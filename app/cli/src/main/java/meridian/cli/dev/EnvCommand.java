@@ -5,8 +5,10 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.access.AccessKey;
 import meridian.base.Address;
 import meridian.cli.local.Installation;
 import meridian.command.ClusterCommand;
@@ -14,6 +16,7 @@ import meridian.command.DurationConverter;
 import meridian.command.Failure;
 import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.command.SavedLogin;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.NodeReport;
@@ -29,13 +32,17 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "With --user it creates one API token, which all protocols accept.",
-            "Without it, a token in MERIDIAN_TOKEN is printed for each protocol.",
+            "After `meridian login` it creates one that ends with that session.",
+            "Otherwise, a token in MERIDIAN_TOKEN is printed for each protocol.",
             "",
             "Examples:",
             "  eval \"$(meridian env)\"",
             "  meridian env --user anna --output dotenv > .env"
         })
 public final class EnvCommand extends ClusterCommand implements Runnable {
+    private static final String TIME_TO_LIVE = "12h";
+    private static final String SESSION_TIME_TO_LIVE = "15m";
+
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FORMAT",
@@ -45,9 +52,8 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
     @Option(
             names = "--ttl",
             paramLabel = "TIME",
-            description = "Time to live of a new token (default: ${DEFAULT-VALUE}).",
-            defaultValue = "12h")
-    private String timeToLive = "";
+            description = "Time to live of a new token (default: 12h; 15m after `meridian login`).")
+    private @Nullable String timeToLive;
 
     @Option(
             names = "--app",
@@ -90,6 +96,11 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
         }
         login.filter(_ -> output != EnvFormat.spring)
                 .ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
+        login.filter(_ -> output != EnvFormat.spring
+                        && application == null
+                        && remote.activeLogin().isPresent())
+                .ifPresent(each -> variables.put(
+                        SavedLogin.VARIABLE, AccessKey.of(each.token()).id()));
         screen.print(output.format(variables));
     }
 
@@ -116,10 +127,15 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
     }
 
     private Optional<ClientProtocol.Login> login() {
-        Optional<String> token = context.passwords().token();
+        Optional<SavedLogin> session = remote.activeLogin().filter(SavedLogin::isSession);
+        if (session.isPresent()) {
+            return session.map(
+                    saved -> new ClientProtocol.Login(saved.user(), createToken(saved.user(), SESSION_TIME_TO_LIVE)));
+        }
+        Optional<String> token = remote.apiToken();
         return remote.user()
                 .or(() -> token.map(_ -> remote.with(Api.CURRENT_USER::send)).filter(user -> !user.isEmpty()))
-                .map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user))));
+                .map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user, TIME_TO_LIVE))));
     }
 
     private Optional<ClientProtocol.Login> loginOf(String name) {
@@ -129,11 +145,11 @@ public final class EnvCommand extends ClusterCommand implements Runnable {
             return Optional.empty();
         }
         String user = account.user();
-        return Optional.of(new ClientProtocol.Login(user, createToken(user)));
+        return Optional.of(new ClientProtocol.Login(user, createToken(user, TIME_TO_LIVE)));
     }
 
-    private String createToken(String user) {
-        Duration life = DurationConverter.parse(timeToLive)
+    private String createToken(String user, String defaultLife) {
+        Duration life = DurationConverter.parse(Objects.requireNonNullElse(timeToLive, defaultLife))
                 .filter(Duration::isPositive)
                 .orElseThrow(() -> new Failure("--ttl '" + timeToLive + "' is not a duration such as 12h or 90d."));
         return remote.with(cluster -> TokenApi.create(cluster, user, "env", life))

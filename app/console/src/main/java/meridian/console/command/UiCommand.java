@@ -1,13 +1,13 @@
 package meridian.console.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import meridian.command.BaseCommand;
 import meridian.command.Failure;
 import meridian.command.LocalNodes;
+import meridian.command.WebBrowser;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,7 +31,7 @@ public final class UiCommand extends BaseCommand implements Runnable {
                 .findFirst()
                 .orElseThrow(() -> new Failure("None of this machine's nodes responds: start them (./meridian up)."));
         screen.print(address);
-        if (!isOnlyPrinted && !open(address)) {
+        if (!isOnlyPrinted && !WebBrowser.open(address)) {
             screen.remark("No browser could be opened.");
         }
     }
@@ -42,18 +42,5 @@ public final class UiCommand extends BaseCommand implements Runnable {
                 .filter(member -> member.path("id").asText().equals(node.getKey()))
                 .map(member -> member.path("metrics").asText() + "/")
                 .findFirst();
-    }
-
-    private static boolean open(String address) {
-        boolean isMac = System.getProperty("os.name").startsWith("Mac");
-        try {
-            new ProcessBuilder(isMac ? "open" : "xdg-open", address)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
     }
 }

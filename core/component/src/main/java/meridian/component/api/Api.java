@@ -40,7 +40,7 @@ import meridian.store.NotPermitted;
  * The administration API of one node: JSON over HTTP, below {@code /api/v1/} on the client port and on the admin port. Components add
  * their resources and their other {@link Endpoints} when they start.
  *
- * <p>Each request needs a login, runs on its own thread, and is charged to its caller (see {@link CallQuotas}). Its body is parsed only
+ * <p>Each request needs a login unless it {@link ApiCall#isPublic is public}, runs on its own thread, and is charged to its caller (see {@link CallQuotas}). Its body is parsed only
  * after a first check of the caller's permissions.
  */
 public final class Api {
@@ -231,12 +231,17 @@ public final class Api {
         String action = found.map(route -> actionOf(route.route)).orElse("Api/unknown");
         Request request = new Request(node, caller, http.from(), action, name);
         Optional<AccessProblem> login = request.user().login();
-        if (login.isPresent()) {
+        boolean isPublic = found.filter(route -> ApiCall.isPublic(route.route)).isPresent();
+        if (login.isPresent() && !isPublic) {
             return CompletableFuture.completedFuture(
                     errorOf(refuseLogin(request, login.get())).response());
         }
         Callable<AdminResponse> call = () -> AdminResponse.json(
                 AdminResponse.OK, Json.tree(found.orElseThrow(Api::noRoute).handle(request, name, http)));
+        if (isPublic) {
+            return quotas.runForAddress(http.from(), http.body().length(), call)
+                    .exceptionally(failure -> errorOf(failure).response());
+        }
         return (request.user().isUnlimited()
                         ? quotas.runForRoot(action, http.body().length(), call)
                         : quotas.runForUser(Caller.nameOf(caller), http.body().length(), call))

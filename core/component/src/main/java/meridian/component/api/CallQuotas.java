@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import meridian.base.AddressBlock;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 
@@ -21,6 +22,7 @@ final class CallQuotas {
     private final long bytesMax;
     private final Pool users = new Pool();
     private final Pool root = new Pool();
+    private final Pool unauthenticated = new Pool();
 
     /** @param bytesMax the memory of each pool */
     CallQuotas(long bytesMax) {
@@ -37,6 +39,15 @@ final class CallQuotas {
     <T> CompletableFuture<T> runForRoot(String operation, int bodyBytes, Callable<T> call) {
         return root.run(
                 operation, bodyBytes, call, "Too many such requests are in progress on this node: try again later.");
+    }
+
+    /** Runs a call that needs no login. These have a third pool, in which each address has a share. */
+    <T> CompletableFuture<T> runForAddress(String address, int bodyBytes, Callable<T> call) {
+        return unauthenticated.run(
+                AddressBlock.of(address).toString(),
+                bodyBytes,
+                call,
+                "Too many logins from your address are in progress: try again later.");
     }
 
     private record Usage(int calls, long bytes) {

@@ -97,6 +97,9 @@ final class OpenApi {
 
     private void add(ApiCall<?, ?> call) {
         ObjectNode operation = operation(call.route(), call.summary(), schemaOf(call.response()));
+        if (ApiCall.isPublic(call.route())) {
+            operation.putArray("security");
+        }
         if (call.method().equals("GET")) {
             call.fields()
                     .forEach(field -> parameter(

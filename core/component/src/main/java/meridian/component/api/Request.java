@@ -38,6 +38,11 @@ public final class Request {
         return caller;
     }
 
+    /** Returns the client's IP address. */
+    public String from() {
+        return from;
+    }
+
     public Authorizer user() {
         return node.access().authorizer(caller);
     }

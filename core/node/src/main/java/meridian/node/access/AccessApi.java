@@ -17,12 +17,14 @@ import meridian.access.Permission;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.ResourceKinds;
+import meridian.component.SingleSignOn;
 import meridian.component.api.Declaration;
 import meridian.component.api.Denials;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Request;
 import meridian.component.api.TokenApi;
 import meridian.server.AdminResponse;
+import meridian.server.Refusal;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 
@@ -65,6 +67,14 @@ public record AccessApi(NodeContext node) {
         return node.access().state();
     }
 
+    /** Refuses a change that the user's next login would undo, or that would outlast the user's account at the provider. */
+    void requireLocal(String user) {
+        state().user(user).flatMap(Access.User::external).ifPresent(owner -> {
+            throw new Refusal("User " + user + " belongs to the identity provider " + owner.provider()
+                    + ". Its roles come from that provider's rules, and its credentials from `meridian login`.");
+        });
+    }
+
     static Optional<String> nameProblem(String name) {
         return Optional.of("a name has no control characters, and is not just dots")
                 .filter(_ -> name.matches("(?s)\\.+|.*\\p{Cc}.*"));
@@ -95,10 +105,12 @@ public record AccessApi(NodeContext node) {
     }
 
     public boolean grantRole(Request request, String user, String role) {
+        requireLocal(user);
         return commit(request, "Users/grant", user + ": " + role, new AccessChange.GrantRole(user, role));
     }
 
     boolean revokeRole(Request request, String user, String role) {
+        requireLocal(user);
         return commit(request, "Users/revoke", user + ": " + role, new AccessChange.RevokeRole(user, role));
     }
 
@@ -160,19 +172,32 @@ public record AccessApi(NodeContext node) {
     private ApiToken.Issued createToken(Request request, TokenApi.NewToken wanted) {
         String user = Objects.requireNonNullElse(wanted.user(), request.owner());
         Declaration.require(!user.isEmpty(), "Name the token's user, or log in.");
+        Optional<SingleSignOn> session = SingleSignOn.ofSession(node, request.caller());
         request.require(
                 user,
                 Optional.of(
-                                "Permission denied: a token cannot create another. Log in with a password or a certificate.")
+                                "Permission denied: a token cannot create another. Log in with a password, a certificate or `meridian login`.")
                         .filter(_ -> request.caller() instanceof Caller.Token
+                                && session.isEmpty()
                                 && !request.user().isOpen()));
         String title = Objects.requireNonNullElse(wanted.title(), "");
         long seconds = Objects.requireNonNullElse(wanted.ttlSeconds(), TOKEN_SECONDS);
         Declaration.require(
                 seconds >= 0 && seconds <= TOKEN_SECONDS_MAX, "A token lives up to 100 years, or with 0 for ever.");
-        return request.audited(
-                "Tokens/create",
-                (user + ": " + title).strip(),
-                () -> call(request, user, accounts -> accounts.createToken(user, title, Duration.ofSeconds(seconds))));
+        Duration life = Duration.ofSeconds(seconds);
+        return request.audited("Tokens/create", (user + ": " + title).strip(), () -> {
+            if (session.isPresent() && user.equals(request.owner())) {
+                return session.get().createToken(request.caller(), title, life);
+            }
+            if (!user.equals(request.owner())) {
+                request.requireRoot(user);
+            }
+            requireLocal(user);
+            // The store cannot tell the token of a session from an API token, and would refuse it.
+            return session.isPresent()
+                    ? HttpException.unless(node.store().accounts().createToken(user, title, life))
+                            .value()
+                    : call(request, user, accounts -> accounts.createToken(user, title, life));
+        });
     }
 }

@@ -32,7 +32,11 @@ public final class UserKind extends ResourceKind<UserKind.Spec, UserKind.Status>
         }
     }
 
-    public record Status(boolean hasPassword) {}
+    public record Status(
+            boolean hasPassword,
+
+            @JsonPropertyDescription("Its identity provider; empty for a local user.")
+            String provider) {}
 
     public record Membership(
             String name,

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.Authorizer;
+import meridian.access.ExternalId;
 import meridian.component.api.Change;
 import meridian.component.api.Denials;
 import meridian.component.api.Request;
@@ -41,16 +42,17 @@ record UserResource(AccessApi access) implements Resource<UserKind.Spec, UserKin
 
     @Override
     public UserKind.Status status(Request request, String name) {
+        Optional<Access.User> user = access.state().user(name);
         return new UserKind.Status(
-                access.state().user(name).filter(user -> !user.hash().isEmpty()).isPresent());
+                user.filter(Access.User::hasPassword).isPresent(),
+                user.flatMap(Access.User::external).map(ExternalId::provider).orElse(""));
     }
 
     @Override
     public void check(Request request, Change<UserKind.Spec> change) {
+        access.requireLocal(change.name());
         for (String role : change.wanted().roles()) {
-            Refusal.unless(
-                    role.equals(Access.ROOT) || access.state().role(role).isPresent(),
-                    "Role \"" + role + "\" does not exist.");
+            Refusal.unless(access.state().isGrantable(role), "Role \"" + role + "\" does not exist.");
         }
     }
 

@@ -1,5 +1,6 @@
 package meridian.store.log;
 
+import meridian.access.AccessChange;
 import meridian.access.Caller;
 
 /**
@@ -18,8 +19,11 @@ public final class FeatureLevel {
     /** Adds the comparison of replicas. */
     public static final int CHECKSUMS = 2;
 
+    /** Adds the users of identity providers, and the renewal of tokens. */
+    public static final int EXTERNAL_USERS = 3;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = CHECKSUMS;
+    public static final int NEWEST = EXTERNAL_USERS;
 
     private FeatureLevel() {}
 
@@ -29,6 +33,8 @@ public final class FeatureLevel {
             case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> of(inner);
 
             case StoreCommand.Checksum _ -> CHECKSUMS;
+            case StoreCommand.ChangeAccess(AccessChange.RenewToken _),
+                    StoreCommand.ChangeAccess(AccessChange.SetExternalUser _) -> EXTERNAL_USERS;
             default -> UNSET;
         };
     }

@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 /** Base class of the cache's CLI commands. */
 abstract class CacheCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
-    private final CacheOptions options = new CacheOptions(context.remote(), context.passwords());
+    private final CacheOptions options = new CacheOptions(context.remote());
 
     @Override
     public final Integer call() {

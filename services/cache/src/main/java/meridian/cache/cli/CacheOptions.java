@@ -9,7 +9,6 @@ import java.util.Optional;
 import javax.net.SocketFactory;
 import meridian.base.Address;
 import meridian.command.Failure;
-import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
@@ -21,11 +20,8 @@ final class CacheOptions {
     @Mixin
     private final Remote remote;
 
-    private final PasswordSource passwords;
-
-    CacheOptions(Remote remote, PasswordSource passwords) {
+    CacheOptions(Remote remote) {
         this.remote = remote;
-        this.passwords = passwords;
     }
 
     /** To the first node that responds. */
@@ -48,9 +44,9 @@ final class CacheOptions {
 
     private void login(RespClient client) {
         Optional<String> user = remote.user();
-        Optional<String> token = passwords.token();
+        Optional<String> token = remote.apiToken();
         if (user.isPresent()) {
-            request(client, "auth", user.get(), token.orElseGet(() -> passwords.own(user.get())));
+            request(client, "auth", user.get(), token.orElseGet(() -> remote.password(user.get())));
         } else {
             token.ifPresent(secret -> request(client, "auth", secret));
         }

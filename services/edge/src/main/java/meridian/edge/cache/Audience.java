@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import meridian.edge.request.LoginCookies;
 import meridian.edge.request.Request;
 
 /**
@@ -18,7 +19,7 @@ public enum Audience {
     ANONYMOUS,
     /** Cookies at most. */
     COOKIES,
-    /** Also an Authorization header, an API key or a client certificate (RFC 9111, 3.5). */
+    /** Also an Authorization header, an API key, the gateway's own login or a client certificate (RFC 9111, 3.5). */
     AUTHORIZED;
 
     /** Parts of the names of headers with credentials, such as X-Api-Key and X-Auth-Token. */
@@ -29,6 +30,7 @@ public enum Audience {
     static Audience of(Request request, List<String> keyed) {
         if (request.headers().contains(HttpHeaderNames.AUTHORIZATION)
                 || request.client().certificate().isPresent()
+                || LoginCookies.areIn(request.headers())
                 || hasCredentials(request.headers(), keyed)) {
             return AUTHORIZED;
         }

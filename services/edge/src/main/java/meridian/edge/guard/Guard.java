@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class Guard implements AutoCloseable {
     private final Check[] checks;
     private final @Nullable Logins logins;
+    private final @Nullable BrowserLogin browsers;
     private final @Nullable Cors cors;
     private final @Nullable SecurityHeaders securityHeaders;
 
@@ -26,6 +28,8 @@ public final class Guard implements AutoCloseable {
     public Guard(GuardConfig config, Ports ports) {
         this.cors = config.cors().map(it -> new Cors(it, config.override())).orElse(null);
         this.securityHeaders = config.securityHeaders() ? new SecurityHeaders(config.override()) : null;
+        this.browsers =
+                config.login().map(login -> BrowserLogin.of(login, ports)).orElse(null);
         this.logins = Logins.of(config, ports).orElse(null);
         List<Check> all = new ArrayList<>();
         if (Lists.areNeededFor(config)) {
@@ -36,7 +40,7 @@ public final class Guard implements AutoCloseable {
         if (cors != null) {
             all.add(cors);
         }
-        if (logins != null) {
+        if (logins != null && browsers == null) {
             all.add(logins);
         }
         this.checks = all.toArray(Check[]::new);
@@ -60,7 +64,26 @@ public final class Guard implements AutoCloseable {
      *     block: a reply, or empty if the request may continue
      */
     public @Nullable CompletionStage<Optional<Reply>> request(Request request) {
+        if (browsers != null) {
+            BrowserLogin.removeForgedHeaders(request);
+            if (!hasCredentials(request)) {
+                return browsers.request(request);
+            }
+        }
         return logins == null ? null : logins.request(request);
+    }
+
+    /** Returns whether the header Authorization has a configured scheme, which then takes precedence over a session. */
+    private boolean hasCredentials(Request request) {
+        return logins != null && logins.refuse(request) == null;
+    }
+
+    /** Returns a check of whether an accepted request may go on, if its session or token can be revoked; otherwise null. */
+    public @Nullable BooleanSupplier validity(Request request) {
+        if (browsers != null && !hasCredentials(request)) {
+            return browsers.validity(request);
+        }
+        return logins == null ? null : logins.validity(request);
     }
 
     /**
@@ -68,8 +91,12 @@ public final class Guard implements AutoCloseable {
      * requests.
      */
     public void introduce(Request request, HttpHeaders toOrigin) {
+        boolean bySession = browsers != null && !hasCredentials(request);
         if (logins != null) {
             logins.introduce(request, toOrigin);
+        }
+        if (browsers != null && bySession) {
+            browsers.introduce(request, toOrigin);
         }
     }
 

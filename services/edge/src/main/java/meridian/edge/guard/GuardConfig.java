@@ -24,6 +24,7 @@ public record GuardConfig(
         Optional<BasicConfig> basic,
         Optional<JwtConfig> jwt,
         Optional<TokenConfig> tokens,
+        Optional<LoginConfig> login,
         Optional<CorsConfig> cors,
         boolean securityHeaders,
         boolean override) {
@@ -58,6 +59,8 @@ public record GuardConfig(
                         "tokens",
                         TokenConfig::read,
                         "Authentication by the cluster's API tokens; only in a node's gateway."),
+                fields.optionalGroup(
+                        "login", LoginConfig::read, "Single sign-on for browsers; only in a node's gateway."),
                 fields.optionalGroup("cors", CorsConfig::read, "Cross-origin resource sharing (CORS)."),
                 fields.value(
                         "security-headers",

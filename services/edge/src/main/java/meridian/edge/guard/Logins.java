@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import meridian.edge.request.OwnHeaders;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
@@ -53,6 +54,14 @@ final class Logins implements Check, AutoCloseable {
         String authorization = authorization(request);
         Login login = login(authorization);
         return login == null ? null : login.request(request, credentials(login, authorization));
+    }
+
+    @Nullable
+    BooleanSupplier validity(Request request) {
+        String authorization = authorization(request);
+        return login(authorization) instanceof TokenLogin tokens
+                ? () -> tokens.request(request, credentials(tokens, authorization)) == null
+                : null;
     }
 
     /** Of several Authorization headers the origin gets the verified one. */

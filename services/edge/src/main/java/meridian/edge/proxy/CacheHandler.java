@@ -25,6 +25,7 @@ import meridian.edge.cache.PurgeHistory;
 import meridian.edge.http.Preconditions;
 import meridian.edge.http.RequestRules;
 import meridian.edge.proxy.RequestHandler.Upstream;
+import meridian.edge.request.LoginCookies;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.request.Target;
@@ -90,7 +91,7 @@ final class CacheHandler implements RequestHandler {
         } else {
             CachePolicy policy = policy(exchange);
             if (policy.stripCookies()) {
-                headers.remove(HttpHeaderNames.COOKIE);
+                LoginCookies.removeOthersFrom(headers);
             }
             Request request = received.with(policy.key().filter(received.target()));
             Route route = exchange.match().route();

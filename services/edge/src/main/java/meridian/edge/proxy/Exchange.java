@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import meridian.base.NodeId;
 import meridian.edge.guard.Guard;
@@ -23,6 +24,7 @@ import meridian.edge.http.HopByHopHeaders;
 import meridian.edge.http.RequestRules;
 import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.proxy.RequestHandler.Upstream;
+import meridian.edge.request.LoginCookies;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.route.Action;
@@ -45,6 +47,7 @@ final class Exchange {
 
     private static final Reply FAILED = Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The request failed.");
     private static final long NO_END = Long.MIN_VALUE;
+    private static final Duration LOGIN_CHECK_INTERVAL = Duration.ofMillis(500);
 
     /** Who sent a request. */
     enum Source {
@@ -62,6 +65,7 @@ final class Exchange {
     private final Request request;
     private final RequestBody body;
     private final Deadline deadline;
+    private @Nullable Deadline loginCheck;
     private @Nullable RouteMatch match;
     private @Nullable RequestHandler handling;
     private final @Nullable Reply problem;
@@ -258,7 +262,22 @@ final class Exchange {
         }
     }
 
+    /** Ends a long response or a WebSocket when the session or the token that has admitted it ends. */
+    private void watchLogin(@Nullable BooleanSupplier general, @Nullable BooleanSupplier ofRoute) {
+        if (general != null || ofRoute != null) {
+            loginCheck = loop.deadlines().begin(() -> {
+                if ((general == null || general.getAsBoolean()) && (ofRoute == null || ofRoute.getAsBoolean())) {
+                    Objects.requireNonNull(loginCheck).in(LOGIN_CHECK_INTERVAL);
+                } else {
+                    abort();
+                }
+            });
+            loginCheck.in(LOGIN_CHECK_INTERVAL);
+        }
+    }
+
     private void act(RouteMatch taken) {
+        watchLogin(snapshot.guard().validity(request), taken.guard().validity(request));
         try {
             handle(taken);
         } catch (IllegalArgumentException e) {
@@ -312,6 +331,7 @@ final class Exchange {
             snapshot.forwarded().report(as, headers);
             snapshot.guard().introduce(as, headers);
             match().guard().introduce(as, headers);
+            LoginCookies.removeFrom(headers);
             match().route().editRequest(as, headers);
         }
     }
@@ -483,6 +503,9 @@ final class Exchange {
         }
         isOver = true;
         deadline.stop();
+        if (loginCheck != null) {
+            loginCheck.stop();
+        }
         body.release();
         hold(0);
         if (source == Source.CACHE) {

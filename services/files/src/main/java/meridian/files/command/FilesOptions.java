@@ -2,6 +2,7 @@ package meridian.files.command;
 
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSocketFactory;
@@ -9,38 +10,44 @@ import meridian.access.AccessKey;
 import meridian.access.ApiToken;
 import meridian.access.ApiTokens;
 import meridian.command.CommandContext;
-import meridian.command.PasswordSource;
 import meridian.command.Remote;
+import meridian.command.SavedLogin;
+import meridian.command.Screen;
 import meridian.component.api.Api;
 import meridian.component.api.TokenApi;
 import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
 
-/** Endpoint and access key options of a command. A password or a client certificate is exchanged for a token. */
+/** Endpoint and access key options of a command. A password, a session or a client certificate is exchanged for a token. */
 final class FilesOptions {
     private static final int PORT = 9000;
 
     @Mixin
     final Remote remote;
 
-    private final PasswordSource passwords;
+    private final Screen screen;
 
     FilesOptions(CommandContext context) {
         this.remote = context.remote();
-        this.passwords = context.passwords();
+        this.screen = context.screen();
     }
 
     private Optional<S3Client> given() {
-        return passwords
-                .token()
+        return remote.apiToken()
+                .filter(_ -> session().isEmpty())
                 .filter(ApiTokens::isSpelledLikeOne)
                 .map(token -> client().withKeyOf(token))
                 .or(() -> user().isEmpty() ? Optional.of(client()) : Optional.empty());
     }
 
+    private Optional<SavedLogin> session() {
+        return remote.activeLogin().filter(SavedLogin::isSession);
+    }
+
     private Optional<String> user() {
         return remote.user()
+                .or(() -> session().map(SavedLogin::user))
                 .or(() -> remote.tls()
                         .map(Remote.ClientTls::certificate)
                         .map(_ -> remote.with(cluster -> Api.CURRENT_USER.send(cluster)))
@@ -53,7 +60,10 @@ final class FilesOptions {
 
     /** @param life lifetime of a newly created key; zero for no expiry */
     S3Client lasting(Duration life) {
-        if (passwords.token().isEmpty() && user().isEmpty()) {
+        session()
+                .ifPresent(login -> screen.remark("It ends with your session, at the latest at "
+                        + Instant.ofEpochSecond(login.endsMillis() / 1000) + "."));
+        if (remote.apiToken().isEmpty() && user().isEmpty()) {
             // With access control this fails, as the key without a user would later.
             remote.with(cluster -> Api.CURRENT_USER.send(cluster));
         }

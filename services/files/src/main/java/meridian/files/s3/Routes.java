@@ -87,6 +87,7 @@ final class Routes {
         add("PUT /bucket/key?acl", "PutObjectAcl", Need.WRITE, acls::put);
         add("POST /bucket", "PostObject", Need.FORM, new FormUpload(objects, access, quotas, sse)::post);
         add("POST /?access-key", "GetAccessKey", Need.TOKEN, access::exchange);
+        add("POST /", StsApi.ACTION, Need.TOKEN, new StsApi(access, cluster)::assumeRole);
         add("POST /?repair", "Repair", Need.ROOT, request -> request.respond(cluster.repair()));
     }
 

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.access.Permission;
+import meridian.component.SingleSignOn;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Buckets;
 import meridian.files.meta.ObjectStore;
@@ -51,6 +52,10 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         Xml repair();
 
         void audit(AuditEntry entry);
+
+        default Optional<SingleSignOn> singleSignOn() {
+            return Optional.empty();
+        }
 
         /** Returns why this node must not serve the object. */
         default Optional<String> residencyRefusal(ObjectName name) {

@@ -35,7 +35,7 @@ class ConsumeCommand extends BaseCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(250);
 
     @Mixin
-    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
+    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk);
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";

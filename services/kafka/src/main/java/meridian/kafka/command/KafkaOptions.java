@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Disk;
-import meridian.command.PasswordSource;
 import meridian.command.Remote;
 import meridian.kafka.security.PasswordCheck;
 import org.jspecify.annotations.Nullable;
@@ -30,18 +29,16 @@ final class KafkaOptions {
     private @Nullable String servers;
 
     private final Disk disk;
-    private final PasswordSource passwords;
 
-    KafkaOptions(Remote remote, Disk disk, PasswordSource passwords) {
+    KafkaOptions(Remote remote, Disk disk) {
         this.remote = remote;
         this.disk = disk;
-        this.passwords = passwords;
     }
 
     /** Kafka client settings. */
     Map<String, Object> settings() {
         Map<String, Object> settings = new HashMap<>();
-        Optional<String> user = remote.user().or(() -> passwords.token().map(_ -> PasswordCheck.TOKEN_USER));
+        Optional<String> user = remote.user().or(() -> remote.apiToken().map(_ -> PasswordCheck.TOKEN_USER));
         Optional<Remote.ClientTls> tls = remote.tls();
         settings.put("bootstrap.servers", servers == null ? servers(user.isPresent()) : servers);
         settings.put("client.id", "meridian");
@@ -55,7 +52,7 @@ final class KafkaOptions {
             }
         });
         user.ifPresent(name -> {
-            String secret = passwords.token().orElseGet(() -> remote.password(name));
+            String secret = remote.apiToken().orElseGet(() -> remote.password(name));
             settings.put("sasl.mechanism", "PLAIN");
             settings.put(
                     "sasl.jaas.config",

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         })
 final class ProduceCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
-    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk, context.passwords());
+    private final KafkaOptions connection = new KafkaOptions(context.remote(), disk);
 
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";

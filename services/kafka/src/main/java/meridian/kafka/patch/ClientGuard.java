@@ -63,7 +63,7 @@ public final class ClientGuard {
     }
 
     /** Checks the password or token of the connection that this thread is authenticating. */
-    public static boolean login(String name, String secret) {
+    public static Optional<Caller> login(String name, String secret) {
         return AUTHENTICATING.get().login(name, secret);
     }
 
@@ -182,12 +182,12 @@ public final class ClientGuard {
                     };
         }
 
-        boolean login(String name, String secret) {
+        Optional<Caller> login(String name, String secret) {
             Optional<Caller> caller =
                     context.login(name, secret, channel.socketAddress().getHostAddress());
             caller.ifPresent(each -> loggedIn = each);
             caller.ifPresent(this::trustIfPermitted);
-            return caller.isPresent();
+            return caller;
         }
 
         boolean isRevoked() {

@@ -49,10 +49,8 @@ abstract class ClientCommand extends ClusterCommand implements Runnable {
     private NatsClient connect() throws IOException {
         Optional<SSLSocketFactory> tls = remote.tls()
                 .map(files -> TlsFiles.clientSockets(files.authorities(), files.certificate(), files.key()));
-        String secret = remote.user()
-                .map(context.passwords()::own)
-                .or(context.passwords()::token)
-                .orElse("");
+        String secret =
+                remote.user().map(context.passwords()::own).or(remote::apiToken).orElse("");
         int usual = MessagingConfig.PORTS.usual();
         List<String> errors = new ArrayList<>();
         for (Address node :

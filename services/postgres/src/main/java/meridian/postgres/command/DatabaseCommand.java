@@ -10,6 +10,7 @@ import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Remote;
 import meridian.command.RemoteCommand;
+import meridian.command.SavedLogin;
 import meridian.postgres.SqlApi;
 import meridian.postgres.server.Login;
 import picocli.CommandLine.Parameters;
@@ -39,7 +40,11 @@ abstract class DatabaseCommand extends RemoteCommand {
 
     static String url(ClusterConnection cluster, Remote remote, String database) {
         SqlApi.Endpoint endpoint = endpoint(cluster);
-        String user = URLEncoder.encode(remote.user().orElse(Login.OPEN.role()), StandardCharsets.UTF_8)
+        String user = URLEncoder.encode(
+                        remote.user()
+                                .or(() -> remote.activeLogin().map(SavedLogin::user))
+                                .orElse(Login.OPEN.role()),
+                        StandardCharsets.UTF_8)
                 .replace("+", "%20");
         return "postgresql://" + user + "@" + new Address(endpoint.host(), endpoint.port()) + "/" + database
                 + (endpoint.tls() ? "?sslmode=verify-full" : "");

@@ -11,6 +11,7 @@ import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
+import meridian.command.SavedLogin;
 import meridian.command.Waiting;
 import meridian.component.ClientProtocol;
 import meridian.component.api.ResourceCommands;
@@ -102,6 +103,7 @@ public final class SqlCommands {
                             List.of(new Address(endpoint.host(), endpoint.port() + (readOnly ? 1 : 0))),
                             remote.tls().filter(_ -> endpoint.tls()),
                             remote.user()
+                                    .or(() -> remote.activeLogin().map(SavedLogin::user))
                                     .map(user -> new ClientProtocol.Login(
                                             user,
                                             remote.token()

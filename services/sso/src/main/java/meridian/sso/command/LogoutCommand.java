@@ -1,0 +1,32 @@
+package meridian.sso.command;
+
+import java.util.Optional;
+import meridian.command.ClusterCommand;
+import meridian.command.Remote;
+import meridian.command.SavedLogin;
+import meridian.sso.SsoApi;
+import picocli.CommandLine.Command;
+
+@Command(
+        description = "Ends your session, and the credentials that came from it.",
+        footer = {"", "Examples:", "  meridian logout"})
+final class LogoutCommand extends ClusterCommand implements Runnable {
+    @Override
+    public void run() {
+        Optional<SavedLogin> login = remote.savedLogin();
+        login.ifPresent(saved -> end(remote, saved));
+        remote.saveLogin(Optional.empty());
+        screen.remark(login.map(saved -> saved.isSession()
+                        ? "Logged out " + saved.user() + "."
+                        : "Deleted the saved token. Other instances of the workload may have the same, so it stays valid until "
+                                + SsoCommands.time(saved.endsMillis()) + ".")
+                .orElse("You are not logged in."));
+    }
+
+    /** Ends a person's session, unless it has ended. */
+    static void end(Remote remote, SavedLogin login) {
+        if (login.isSession()) {
+            SsoApi.LOGOUT.send(remote.anonymous(), new SsoApi.Logout(login.token()), LoginCommand.TIMEOUT);
+        }
+    }
+}
