@@ -424,7 +424,10 @@ final class ArchitectureRules {
      */
     static final ArchRule NO_SLEEP = noClasses()
             .that(resideInAPackage("meridian..")
-                    .and(not(named("meridian.raft.ClusterBootstrap", "meridian.time.ntp.NtpQuery", "meridian.sso.command.LoginCommand"))))
+                    .and(not(named(
+                            "meridian.raft.ClusterBootstrap",
+                            "meridian.time.ntp.NtpQuery",
+                            "meridian.sso.command.LoginCommand"))))
             .should()
             .callMethod(Thread.class, "sleep", long.class)
             .orShould()

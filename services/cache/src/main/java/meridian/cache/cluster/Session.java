@@ -5,6 +5,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import meridian.access.Caller;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
@@ -34,7 +35,8 @@ public final class Session implements ClientHandler, Client.Outlet {
 
     private final Cache cache;
     private final Line line;
-    private final RequestDecoder decoder;
+    private final CommandBatch commands;
+    private final BooleanSupplier unauthenticated;
     private final Client client;
     private final InputBuffer incoming = new InputBuffer();
     private final ClientMemory.Account account;
@@ -71,11 +73,14 @@ public final class Session implements ClientHandler, Client.Outlet {
     Session(Cache cache, Line line, CacheCluster.Around around, Caller caller) {
         this.cache = cache;
         this.line = line;
-        this.decoder = new RequestDecoder(around.requestMax());
+
         this.account = around.clientMemory().open(this::end, line);
         this.repliesMax = Math.clamp(2L * around.requestMax(), Reply.BYTES_MAX, Integer.MAX_VALUE);
         this.outgoing = fresh();
         this.client = cache.connect(this);
+        this.commands = new CommandBatch(
+                around.requestMax(), batch -> client.database().keys().prefetch(batch));
+        this.unauthenticated = () -> cache.isUnauthenticated(client);
         client.setCaller(caller);
     }
 
@@ -93,7 +98,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         }
     }
 
-    /** Returns the number of received bytes that have not been run yet. */
+    /** Returns the number of received bytes that have not been decoded yet. */
     int waitingBytes() {
         return incoming.bytes().readableBytes();
     }
@@ -108,7 +113,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         try {
             cache.tick();
             while (!ended && !client.isClosing() && mayContinue()) {
-                byte[][] args = decoder.next(incoming.bytes(), cache.isUnauthenticated(client));
+                byte[][] args = commands.next(incoming.bytes(), unauthenticated);
                 if (args == null) {
                     break;
                 }
@@ -143,7 +148,7 @@ public final class Session implements ClientHandler, Client.Outlet {
     }
 
     private void updateAccount() {
-        account.update(BASE_BYTES + heldBytes + incoming.heldBytes() + decoder.heldBytes() + client.heldBytes());
+        account.update(BASE_BYTES + heldBytes + incoming.heldBytes() + commands.heldBytes() + client.heldBytes());
     }
 
     private boolean mayContinue() {
@@ -157,7 +162,7 @@ public final class Session implements ClientHandler, Client.Outlet {
             account.close();
             cache.disconnect(client);
             client.end();
-            decoder.release();
+            commands.release();
             incoming.release();
             outgoing.release();
             held.forEach(ByteBuf::release);

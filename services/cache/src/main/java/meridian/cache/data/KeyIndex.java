@@ -44,6 +44,25 @@ final class KeyIndex {
         return -1;
     }
 
+    /** Returns the content of the slot at which a lookup begins. */
+    long firstSlot(int hash) {
+        long[] table = segments[segment(hash)];
+        return table == null ? 0 : table[home(hash, table)];
+    }
+
+    /** Returns the first entry with this hash, without comparing its key, or {@link Keyspace#NONE}. */
+    long likelyAddress(int hash) {
+        long[] table = segments[segment(hash)];
+        if (table != null) {
+            for (int slot = home(hash, table); table[slot] != 0; slot = (slot + 1) & (table.length - 1)) {
+                if (hashOf(table[slot]) == hash) {
+                    return addressOf(table[slot]);
+                }
+            }
+        }
+        return Keyspace.NONE;
+    }
+
     long address(int hash, int slot) {
         return addressOf(segments[segment(hash)][slot]);
     }

@@ -53,6 +53,8 @@ public final class Keyspace {
     private static final int TEXT_BYTES_MAX = 32 << 10;
 
     private static final int CLEANED_AT_ONCE = 8;
+    private static final int CACHE_LINE_BYTES = 64;
+    private static final int PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 
     private final KeyIndex index = new KeyIndex(this::isKey);
     private final List<byte @Nullable []> slabs = new ArrayList<>();
@@ -70,6 +72,10 @@ public final class Keyspace {
     private long liveBytes;
     private long objectBytes;
     private int allocated;
+
+    @SuppressWarnings(
+            "unused") // Java has no prefetch instruction, and the compiler would remove reads without a result.
+    private long prefetched;
 
     public int size() {
         return size;
@@ -225,6 +231,38 @@ public final class Keyspace {
             snapshots.get(i).beforeAccess(key, address);
         }
         return address;
+    }
+
+    /**
+     * Loads the index slots and the entries for the first argument of each command into the processor's cache; that is usually its key. A
+     * lookup waits for memory several times in a row. Here the reads of each loop are independent, so they overlap.
+     */
+    public void prefetch(java.util.Collection<byte[][]> commands) {
+        int[] hashes = new int[commands.size()];
+        int count = 0;
+        for (byte[][] args : commands) {
+            if (args.length > 1 && args[1].length <= PREFETCHED_BYTES) {
+                hashes[count++] = Hashing.hash(args[1]);
+            }
+        }
+        long sum = 0;
+        for (int i = 0; i < count; i++) {
+            sum += index.firstSlot(hashes[i]);
+        }
+        long[] addresses = new long[count];
+        for (int i = 0; i < count; i++) {
+            addresses[i] = index.likelyAddress(hashes[i]);
+        }
+        for (long address : addresses) {
+            if (address != NONE) {
+                byte[] slab = slab(address);
+                int at = Math.min(offset(address), SLAB_BYTES - PREFETCHED_BYTES);
+                for (int line = 0; line < PREFETCHED_BYTES; line += CACHE_LINE_BYTES) {
+                    sum += slab[at + line];
+                }
+            }
+        }
+        prefetched = sum;
     }
 
     public byte[] key(long address) {

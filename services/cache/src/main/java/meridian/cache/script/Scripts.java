@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -71,6 +72,10 @@ final class Scripts {
     private int keptBytes;
     private int libraryBytes;
 
+    // Clients that use EVAL send the same script again and again, and comparing it is cheaper than hashing it.
+    private byte[] lastSource = {};
+    private String lastDigest = digest(lastSource);
+
     private record Compiled(Prototype code, boolean readOnly, int sourceBytes) {}
 
     private static Globals luaj() {
@@ -120,7 +125,7 @@ final class Scripts {
 
     /** Returns the digest by which the script can be called. */
     String add(byte[] source) {
-        String digest = digest(source);
+        String digest = Arrays.equals(source, lastSource) ? lastDigest : digest(source);
         if (!known.containsKey(digest)) {
             int header = headerLength(source);
             boolean readOnly = header > 0 && flags(header(source)).contains("no-writes");
@@ -134,6 +139,8 @@ final class Scripts {
                 keptBytes -= known.pollFirstEntry().getValue().sourceBytes;
             }
         }
+        lastSource = source;
+        lastDigest = digest;
         return digest;
     }
 
