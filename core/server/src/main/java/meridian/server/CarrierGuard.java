@@ -22,8 +22,10 @@ public final class CarrierGuard {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
     private static final int CARRIERS_MAX = 256;
     private static final int FILL_MAX = 65_536;
+
     @SuppressWarnings("UnnecessaryLambda") // It must be linked before a deadlock, since linking loads classes.
     private static final Runnable NOTHING = () -> {};
+
     private static final AtomicBoolean STARTED = new AtomicBoolean();
 
     private CarrierGuard() {}
