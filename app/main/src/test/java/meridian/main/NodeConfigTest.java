@@ -64,6 +64,7 @@ import meridian.server.encryption.MasterKeys;
 import meridian.server.sandbox.SandboxConfig;
 import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
+import meridian.sso.SsoConfig;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 import meridian.telemetry.spec.TelemetryConfig;
@@ -218,6 +219,7 @@ class NodeConfigTest {
                    gateway-spans-max: 10, worker-memory: 11, cache-size: 12, alert-interval: 13s,
                    receivers: {pager: {url: "http://a", format: alertmanager}}, forward: {url: "http://b", headers-file: /headers}}
                 deploy: {secrets-key: s.key, directory: /srv, build-max: 2MiB, build-retention: 2h, run-lease: 9s}
+                sso: {users-max: 1, sessions-max: 2, sessions-per-user-max: 3, logins-per-minute: 4, timeout: 5s, keys-refresh-min: 6s}
                 kafka:
                   startup: always
                   public-group-names: true
@@ -439,6 +441,7 @@ class NodeConfigTest {
                                                 Duration.ofSeconds(5),
                                                 Duration.ofSeconds(6)),
                                         new HttpLimits(17, Duration.ofSeconds(7))),
+                                new SsoConfig(1, 2, 3, 4, Duration.ofSeconds(5), Duration.ofSeconds(6)),
                                 new KafkaComponentConfig(
                                         Startup.ALWAYS,
                                         3L << 30,
