@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import meridian.server.Json;
 
-/** What a provider has stated about a person or a workload. */
+/** Holds what a provider has stated about a person or a workload. */
 record Claims(JsonNode json) {
     static final String EMAIL = "email";
 

@@ -66,7 +66,7 @@ record Session(
                 id, origin, identity, token, createdMillis, confirmedMillis, expiresMillis, endsMillis, tokens);
     }
 
-    /** Also forgets the tokens that no longer exist. */
+    /** Adds a token, and removes the tokens that no longer exist. */
     Session withToken(String token, long ends, Access access) {
         Map<String, Long> next = new TreeMap<>(tokens);
         next.keySet().retainAll(access.tokens().keySet());

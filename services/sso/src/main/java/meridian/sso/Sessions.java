@@ -72,7 +72,7 @@ final class Sessions implements StateFollower.Listener {
         return row(id).get();
     }
 
-    /** As {@link #find}, for an id that anyone can make up. If many such reads are in progress, the copy in memory decides. */
+    /** Reads the session of an unauthenticated client's cookie. If many such reads are in progress, the copy in memory decides. */
     Optional<Session> findByCookie(String id) {
         if (copy.containsKey(id) || !cookieReads.tryAcquire()) {
             return Optional.ofNullable(copy.get(id));

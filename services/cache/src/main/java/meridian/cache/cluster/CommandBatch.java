@@ -29,7 +29,7 @@ final class CommandBatch {
         this.prefetch = prefetch;
     }
 
-    /** As {@link RequestDecoder#next}. Nothing is decoded ahead before a login, since the login raises the limits for the next command. */
+    /** Returns the next complete command, or null. Nothing is decoded ahead before a login, since the login raises the limits for the next command. */
     byte @Nullable [][] next(ByteBuf in, BooleanSupplier unauthenticated) throws RequestDecoder.Malformed {
         if (commands.isEmpty() && error == null && in.isReadable()) {
             if (unauthenticated.getAsBoolean()) {

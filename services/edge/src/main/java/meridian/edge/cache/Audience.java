@@ -19,7 +19,7 @@ public enum Audience {
     ANONYMOUS,
     /** Cookies at most. */
     COOKIES,
-    /** Also an Authorization header, an API key, the gateway's own login or a client certificate (RFC 9111, 3.5). */
+    /** The request may have an Authorization header, an API key, the gateway's own login or a client certificate (RFC 9111, 3.5). */
     AUTHORIZED;
 
     /** Parts of the names of headers with credentials, such as X-Api-Key and X-Auth-Token. */
