@@ -92,6 +92,12 @@ async function main(): Promise<void> {
     },
     kindOf(new api.ProvidersApi(configuration), "providers", "providerSpec"),
   );
+  await create<api.TelemetrySectionSpec>(
+    "telemetry",
+    "default",
+    { retention: "1d" },
+    kindOf(new api.TelemetryApi(configuration), "telemetry", "telemetrySectionSpec"),
+  );
   await create<api.ConnectionSpec>(
     "connections",
     "crm",
