@@ -9,6 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
@@ -42,6 +43,10 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
 
     private static final int PORTS = 4_000;
     private static final Duration READY_MAX = Duration.ofSeconds(60);
+
+    /** The longest step takes about 40 s on two idle cores. A run that hangs would keep later runs from starting. */
+    private static final Duration STEP_MAX = Duration.ofMinutes(4);
+
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** Only commands that send a request to the cluster: the classes of other commands would slow these down. */
@@ -71,24 +76,38 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
                     OwnerSecret.find(nodes.getFirst(), () -> LocalCluster.dataFolders(folder(), disk))
                             .orElseThrow());
         } else {
-            trainCluster();
+            StepTimeout steps = new StepTimeout(STEP_MAX, AotTrainCommand::abort);
+            trainCluster(steps);
             for (Component<?> component : installation.components()) {
+                steps.begin(component.name());
                 component.trainAot(installation.build());
             }
+            steps.begin("exit");
         }
         return ExitCode.OK;
+    }
+
+    /** It halts without the shutdown hooks, which would wait for the nodes. */
+    private static void abort(String step) {
+        System.err.println("The training run timed out in the step '" + step + "'. These are its threads:");
+        Thread.getAllStackTraces().forEach((thread, stack) -> {
+            System.err.println(thread.getName());
+            Stream.of(stack).forEach(frame -> System.err.println("    at " + frame));
+        });
+        ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+        Runtime.getRuntime().halt(ExitCode.FAILED);
     }
 
     private Path folder() {
         return installation.build().resolve("training");
     }
 
-    private void trainCluster() throws IOException, InterruptedException {
+    private void trainCluster(StepTimeout steps) throws IOException, InterruptedException {
         Path folder = folder();
         disk.delete(folder); // An earlier run may have been killed.
         LocalCluster cluster = cluster(folder);
         try {
-            run(cluster.nodes(), () -> {
+            run(cluster.nodes(), steps, () -> {
                 String clients = cluster.nodes().stream()
                         .map(node -> node.client().toString())
                         .collect(Collectors.joining(","));
@@ -98,7 +117,7 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
             // Most starts find an existing log and store.
             // The status comes last, because a process loses its fcntl locks on files that it opens again.
             // Its exit code is ignored: an election or a component's taken port does not affect the cache.
-            run(cluster.nodes(), () -> execute("status --data=" + folder));
+            run(cluster.nodes(), steps, () -> execute("status --data=" + folder));
         } finally {
             disk.delete(folder);
         }
@@ -110,15 +129,19 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
         void run() throws IOException, InterruptedException;
     }
 
-    private static void run(List<LocalNode> nodes, Workload workload) throws IOException, InterruptedException {
+    private static void run(List<LocalNode> nodes, StepTimeout steps, Workload workload)
+            throws IOException, InterruptedException {
+        steps.begin("start the nodes");
         LinkedBlockingQueue<NodeProcess> running = new LinkedBlockingQueue<>();
         List<Thread> threads = nodes.stream()
                 .map(node -> Thread.ofPlatform().start(() -> runNode(node, running)))
                 .toList();
         try {
             awaitHealthy(nodes, threads.getFirst());
+            steps.begin("send requests");
             workload.run();
         } finally {
+            steps.begin("stop the nodes");
             running.forEach(NodeProcess::stop);
             for (Thread thread : threads) {
                 thread.join();
