@@ -20,7 +20,11 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-raft</artifactId>
     </dependency>
-    <!-- Only for fuzz targets, whose modules have both in their tests. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-buffer</artifactId>
+    </dependency>
+    <!-- Only for fuzz targets and JUnit extensions, whose modules have both in their tests. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

@@ -2,6 +2,7 @@ package meridian.base;
 
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,11 @@ public interface Disk {
 
     /** Reads up to {@code length} bytes from {@code offset}; fewer only at the end of the file. */
     byte[] read(Path file, long offset, int length);
+
+    /** Fills the buffer with the bytes from {@code offset}, or with those up to the end of the file. */
+    default void read(Path file, long offset, ByteBuffer into) {
+        into.put(read(file, offset, into.remaining()));
+    }
 
     long size(Path file);
 

@@ -64,6 +64,17 @@ final class FileDisk implements Disk {
     }
 
     @Override
+    public void read(Path file, long offset, ByteBuffer into) {
+        requesting(() -> {
+            try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+                long start = offset - into.position();
+                while (into.hasRemaining() && channel.read(into, start + into.position()) >= 0) {}
+                return into;
+            }
+        });
+    }
+
+    @Override
     public long size(Path file) {
         return requesting(() -> Files.size(file));
     }

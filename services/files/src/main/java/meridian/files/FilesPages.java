@@ -3,6 +3,7 @@ package meridian.files;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -42,6 +43,7 @@ import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
 import meridian.server.PortConfig;
+import meridian.server.streaming.Buffers;
 
 /** Console endpoints, run with the user's permissions. */
 record FilesPages(
@@ -135,8 +137,9 @@ record FilesPages(
         S3Access.require(access.may(caller, Permission.Action.READ, name));
         ObjectStore.Opened opened = objects.open(
                 name, "", (version, _) -> new ObjectStore.Span(0, Math.min(PREVIEW_BYTES, version.size())));
-        Iterator<byte[]> pieces = objects.read(opened);
-        String text = pieces.hasNext() ? Bytes.wrap(pieces.next()).toUtf8() : "";
+        Iterator<ByteBuf> pieces = objects.read(opened);
+        String text =
+                pieces.hasNext() ? Bytes.wrap(Buffers.toArray(pieces.next())).toUtf8() : "";
         return Json.object()
                 .put("etag", opened.version().digests().etag())
                 .put("text", text.contains("\0") ? "" : text);

@@ -17,6 +17,7 @@ import meridian.files.meta.Tables;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.server.Tasks;
+import meridian.server.streaming.Buffers;
 import meridian.store.Store;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
@@ -71,7 +72,7 @@ record LocalObjects(ObjectStore objects, MetadataSpace metadata) implements Obje
                 return new ObjectStore.Span(offset, offset + length);
             });
             ByteArrayOutputStream content = new ByteArrayOutputStream(length);
-            objects.read(opened).forEachRemaining(content::writeBytes);
+            objects.read(opened).forEachRemaining(piece -> content.writeBytes(Buffers.toArray(piece)));
             return content.toByteArray();
         } catch (S3Error.Raised e) {
             throw unavailable(e);

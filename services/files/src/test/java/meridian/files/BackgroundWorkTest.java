@@ -28,6 +28,7 @@ import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.streaming.Buffers;
 import meridian.store.Operation;
 import meridian.store.Transaction;
 import org.junit.jupiter.api.Test;
@@ -242,9 +243,9 @@ class BackgroundWorkTest extends WithFiles {
 
         assertThat(files.objects().meta().all(KeyRange.ALL).map(row -> row.key().toUtf8()))
                 .containsExactly("b/box", "o/box/k/k1");
-        assertThat(files.objects()
+        assertThat(Buffers.toArray(files.objects()
                         .read(files.objects().open(name(1), "", (_, _) -> new ObjectStore.Span(12, 512)))
-                        .next())
+                        .next()))
                 .hasSize(500);
     }
 

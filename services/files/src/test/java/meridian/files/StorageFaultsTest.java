@@ -35,6 +35,7 @@ import meridian.files.meta.Queues;
 import meridian.files.meta.Upload;
 import meridian.files.meta.Uploads;
 import meridian.s3.ObjectName;
+import meridian.server.streaming.Buffers;
 import meridian.store.Transaction;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
@@ -224,7 +225,7 @@ class StorageFaultsTest extends WithFiles {
                                     KEY.with(version.getFirst()),
                                     version.getLast(),
                                     (found, _) -> new ObjectStore.Span(0, found.size())))
-                            .forEachRemaining(read::writeBytes);
+                            .forEachRemaining(piece -> read.writeBytes(Buffers.toArray(piece)));
                     assertThat(Arrays.mismatch(read.toByteArray(), body.array()))
                             .as("where %s differs", version)
                             .isNegative();

@@ -110,13 +110,38 @@ public final class StreamingExchange {
     }
 
     public void respond(int code, byte[] body) throws IOException {
-        respond(code, body.length, List.of(body).iterator());
+        respond(code, body.length, List.of(Unpooled.wrappedBuffer(body)).iterator());
     }
 
-    /** Nothing is sent before the first chunk is available, so a failure to get it can still be reported. */
-    public void respond(int code, long length, Iterator<byte[]> body) throws IOException {
-        Iterator<byte[]> pieces = head.method().equals(HttpMethod.HEAD) ? Collections.emptyIterator() : body;
-        byte[] next = pieces.hasNext() ? pieces.next() : new byte[0];
+    /**
+     * Nothing is sent before the first piece is available, so a failure to get it can still be reported.
+     *
+     * @param body each piece that is taken from it is released
+     */
+    public void respond(int code, long length, Iterator<ByteBuf> body) throws IOException {
+        Iterator<ByteBuf> pieces = head.method().equals(HttpMethod.HEAD) ? Collections.emptyIterator() : body;
+        ByteBuf next = pieces.hasNext() ? pieces.next() : Unpooled.EMPTY_BUFFER;
+        try {
+            sendHead(code, length);
+            while (pieces.hasNext()) {
+                ByteBuf sent = next;
+                send(new DefaultHttpContent(sent));
+                next = pieces.next();
+                sent.release();
+            }
+            boolean large = next.readableBytes() > SMALL_BYTES;
+            send(new DefaultLastHttpContent(next));
+            // Unread large responses are bounded by the threads, small ones by the connections.
+            if (large) {
+                awaitWritten();
+            }
+            responded = true;
+        } finally {
+            next.release();
+        }
+    }
+
+    private void sendHead(int code, long length) throws IOException {
         if (head.decoderResult().isSuccess()
                 && HttpUtil.getContentLength(head, 0L) == 0
                 && !HttpUtil.isTransferEncodingChunked(head)) {
@@ -129,21 +154,13 @@ public final class StreamingExchange {
         HttpUtil.setKeepAlive(response, head.protocolVersion(), bodyEnded && HttpUtil.isKeepAlive(head));
         inbound.channel.write(
                 new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), response));
-        for (; pieces.hasNext(); next = pieces.next()) {
-            send(new DefaultHttpContent(Unpooled.wrappedBuffer(next)));
-        }
-        send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(next)));
-        // Unread large responses are bounded by the threads, small ones by the connections.
-        if (next.length > SMALL_BYTES) {
-            awaitWritten();
-        }
-        responded = true;
     }
 
+    /** The caller keeps its reference to the content. */
     private void send(HttpContent content) throws IOException {
         awaitWritten();
         pace.moved(content.content().readableBytes());
-        written = inbound.channel.writeAndFlush(content);
+        written = inbound.channel.writeAndFlush(content.retain());
     }
 
     private void awaitWritten() throws IOException {

@@ -1,5 +1,6 @@
 package meridian.edge.faults;
 
+import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -14,7 +15,6 @@ import meridian.base.Machine;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
-import meridian.edge.socket.NoLeaks;
 import meridian.server.config.ConfigFile;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;

@@ -1,5 +1,6 @@
 package meridian.edge.faults;
 
+import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
@@ -18,7 +19,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
-import meridian.edge.socket.NoLeaks;
 import meridian.server.config.ConfigFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

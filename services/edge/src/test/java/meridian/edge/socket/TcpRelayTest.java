@@ -1,5 +1,6 @@
 package meridian.edge.socket;
 
+import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

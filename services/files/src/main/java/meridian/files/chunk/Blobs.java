@@ -1,5 +1,7 @@
 package meridian.files.chunk;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -20,7 +22,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
@@ -29,6 +30,7 @@ import meridian.cluster.ResidencyTable;
 import meridian.cluster.Rpc;
 import meridian.net.Service;
 import meridian.net.Transport;
+import meridian.server.streaming.Buffers;
 
 /**
  * Replicated blob store. Writes to three nodes and waits for two; reads from the nearest replica. Its methods block.
@@ -72,7 +74,7 @@ public final class Blobs {
         links.serve(WRITE, (_, record) -> local.append(record).thenApply(_ -> new byte[0]));
         links.serve(READ, (_, request) -> {
             ByteReader in = new ByteReader(request);
-            return local.read(ChunkId.read(in), in.number(), in.number());
+            return local.read(ChunkId.read(in), in.number(), in.number()).thenApply(Buffers::toArray);
         });
     }
 
@@ -96,8 +98,9 @@ public final class Blobs {
     public boolean isOn(NodeId node, Blob blob) {
         try {
             blob.chunks()
-                    .forEach(chunk ->
-                            read(new ArrayList<>(List.of(node)), chunk, blob.length(chunk) - 1, blob.length(chunk)));
+                    .forEach(chunk -> read(
+                                    new ArrayList<>(List.of(node)), chunk, blob.length(chunk) - 1, blob.length(chunk))
+                            .release());
             return true;
         } catch (UncheckedIOException _) {
             return false;
@@ -181,16 +184,24 @@ public final class Blobs {
         return lagging;
     }
 
-    /** Reads a range lazily, chunk by chunk. */
-    public Iterator<byte[]> read(Blob blob, long from, long to) {
+    /** Reads a range lazily, chunk by chunk. The caller releases the buffers that it takes; none is read ahead. */
+    public Iterator<ByteBuf> read(Blob blob, long from, long to) {
         List<NodeId> nodes = nearestFirst(blob);
-        return IntStream.range((int) (from / ChunkId.CHUNK_BYTES), (int) Math.ceilDiv(to, ChunkId.CHUNK_BYTES))
-                .mapToObj(index -> {
-                    long start = (long) index * ChunkId.CHUNK_BYTES;
-                    return read(nodes, new ChunkId(blob.id(), index), (int) Math.max(0, from - start), (int)
-                            Math.min(ChunkId.CHUNK_BYTES, to - start));
-                })
-                .iterator();
+        return new Iterator<>() {
+            private int index = (int) (from / ChunkId.CHUNK_BYTES);
+
+            @Override
+            public boolean hasNext() {
+                return (long) index * ChunkId.CHUNK_BYTES < to;
+            }
+
+            @Override
+            public ByteBuf next() {
+                long start = (long) index * ChunkId.CHUNK_BYTES;
+                int end = (int) Math.min(ChunkId.CHUNK_BYTES, to - start);
+                return read(nodes, new ChunkId(blob.id(), index++), (int) Math.max(0, from - start), end);
+            }
+        };
     }
 
     /** Fetches a replica for this node. Returns false if no node provides one. */
@@ -199,7 +210,8 @@ public final class Blobs {
         // A failed folder may still be readable, and have the last replica.
         nodes.sort(Comparator.comparing(links.self()::equals));
         try {
-            return await(local.append(ChunkRecord.of(chunk, read(nodes, chunk, 0, blob.length(chunk)))));
+            return await(
+                    local.append(ChunkRecord.of(chunk, Buffers.toArray(read(nodes, chunk, 0, blob.length(chunk))))));
         } catch (UncheckedIOException _) {
             return false;
         }
@@ -213,27 +225,36 @@ public final class Blobs {
     }
 
     /** @param nodes a node that fails is moved to the end */
-    private byte[] read(List<NodeId> nodes, ChunkId chunk, int from, int to) {
+    private ByteBuf read(List<NodeId> nodes, ChunkId chunk, int from, int to) {
         for (int left = nodes.size(); left > 0; left--) {
             NodeId node = nodes.getFirst();
             try {
-                return await(
-                        node.equals(links.self())
-                                ? local.read(chunk, from, to).orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-                                : links.call(
-                                        node,
-                                        READ,
-                                        new ByteWriter(1 << 6)
-                                                .raw(chunk.key().array())
-                                                .varint(from)
-                                                .varint(to)
-                                                .toArray(),
-                                        READ_TIMEOUT));
+                return node.equals(links.self()) ? readLocal(chunk, from, to) : readRemote(node, chunk, from, to);
             } catch (UncheckedIOException _) {
                 nodes.add(nodes.removeFirst());
             }
         }
         throw Volumes.failure("none of " + nodes + " has an intact replica");
+    }
+
+    private ByteBuf readLocal(ChunkId chunk, int from, int to) {
+        CompletableFuture<ByteBuf> read = local.read(chunk, from, to);
+        try {
+            return await(read.copy().orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+        } catch (UncheckedIOException e) {
+            // A stalled disk may still deliver the buffer.
+            var _ = read.thenAccept(ByteBuf::release);
+            throw e;
+        }
+    }
+
+    private ByteBuf readRemote(NodeId node, ChunkId chunk, int from, int to) {
+        byte[] request = new ByteWriter(1 << 6)
+                .raw(chunk.key().array())
+                .varint(from)
+                .varint(to)
+                .toArray();
+        return Unpooled.wrappedBuffer(await(links.call(node, READ, request, READ_TIMEOUT)));
     }
 
     private static <T> T await(CompletableFuture<T> requested) {

@@ -60,11 +60,13 @@ final class ChunkRecord {
         return at;
     }
 
-    /** Whether the bytes from {@code offset} match the checksums of the blocks from {@code block}. */
-    static boolean matches(byte[] head, int block, byte[] bytes, int offset) {
+    /** Whether the remaining bytes of the buffer match the checksums of the blocks from {@code block}. */
+    static boolean matches(byte[] head, int block, ByteBuffer bytes) {
         ByteBuffer checksums = ByteBuffer.wrap(head).position(BLOCKS_AT + Integer.BYTES * block);
-        for (int at = offset; at < bytes.length; at += BLOCK_BYTES) {
-            if (checksums.getInt() != crc(bytes, at, BLOCK_BYTES)) {
+        for (int at = bytes.position(); at < bytes.limit(); at += BLOCK_BYTES) {
+            CRC32C crc = new CRC32C();
+            crc.update(bytes.slice(at, Math.min(BLOCK_BYTES, bytes.limit() - at)));
+            if (checksums.getInt() != (int) crc.getValue()) {
                 return false;
             }
         }

@@ -1,12 +1,14 @@
 package meridian.files.chunk;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import meridian.base.SerialTask;
 import meridian.files.chunk.ChunkIndex.Location;
 import meridian.server.Tasks;
 import meridian.server.Watchdog;
+import meridian.server.streaming.Buffers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -130,7 +133,8 @@ public final class Volumes implements AutoCloseable {
 
     /** Completes after the fsync, which all waiting appends share. */
     CompletableFuture<Boolean> append(byte[] record) {
-        if (!ChunkRecord.isHead(record) || !ChunkRecord.matches(record, 0, record, ChunkRecord.HEAD_BYTES)) {
+        if (!ChunkRecord.isHead(record)
+                || !ChunkRecord.matches(record, 0, ByteBuffer.wrap(record).position(ChunkRecord.HEAD_BYTES))) {
             return CompletableFuture.failedFuture(failure("a chunk was corrupted in transit"));
         }
         if (!capacity.tryAcquire(record.length)) {
@@ -221,8 +225,8 @@ public final class Volumes implements AutoCloseable {
         }
     }
 
-    /** Returns only data that matches its checksums. */
-    CompletableFuture<byte[]> read(ChunkId id, int from, int to) {
+    /** Returns only data that matches its checksums, in a direct buffer that a socket can send as it is. The caller releases it. */
+    CompletableFuture<ByteBuf> read(ChunkId id, int from, int to) {
         // Compaction may move the chunk between the index lookup and the read.
         return Tasks.supply(
                 () -> index().find(id)
@@ -232,8 +236,8 @@ public final class Volumes implements AutoCloseable {
                 readers);
     }
 
-    private Optional<byte[]> readOrReport(Location at, int from, int to) {
-        Optional<byte[]> bytes = read(at, from, to);
+    private Optional<ByteBuf> readOrReport(Location at, int from, int to) {
+        Optional<ByteBuf> bytes = read(at, from, to);
         if (bytes.isEmpty() && damaged.size() < DAMAGED_MAX && damaged.add(at.id())) {
             faults.incrementAndGet();
             LOG.warn("{} is damaged at {}; repair gets the chunk from another node", file(at.volume()), at.offset());
@@ -241,19 +245,24 @@ public final class Volumes implements AutoCloseable {
         return bytes;
     }
 
-    private Optional<byte[]> read(Location at, int from, int to) {
+    private Optional<ByteBuf> read(Location at, int from, int to) {
         int block = from / ChunkRecord.BLOCK_BYTES;
         int start = block * ChunkRecord.BLOCK_BYTES;
         int end = Math.min(at.length(), Math.ceilDiv(to, ChunkRecord.BLOCK_BYTES) * ChunkRecord.BLOCK_BYTES);
+        if (to > end) {
+            return Optional.empty();
+        }
+        ByteBuf buffer = ByteBufAllocator.DEFAULT.directBuffer(end - start);
         try {
-            return Optional.of(disk.read(file(at.volume()), at.offset() + ChunkRecord.HEAD_BYTES + start, end - start))
-                    .filter(bytes -> to <= end
-                            && bytes.length == end - start
-                            && ChunkRecord.matches(at.head().array(), block, bytes, 0))
-                    .map(bytes ->
-                            to - from == bytes.length ? bytes : Arrays.copyOfRange(bytes, from - start, to - start));
+            ByteBuffer blocks = buffer.nioBuffer(0, end - start);
+            disk.read(file(at.volume()), at.offset() + ChunkRecord.HEAD_BYTES + start, blocks);
+            return !blocks.hasRemaining() && ChunkRecord.matches(at.head().array(), block, blocks.flip())
+                    ? Optional.of(buffer.setIndex(from - start, to - start).retain())
+                    : Optional.empty();
         } catch (UncheckedIOException _) {
             return Optional.empty();
+        } finally {
+            buffer.release();
         }
     }
 
@@ -285,7 +294,7 @@ public final class Volumes implements AutoCloseable {
 
     /** A corrupt chunk is kept until an intact replica replaces it: its other blocks may be the last ones. */
     public void scrub(ChunkId id) {
-        index().find(id).ifPresent(at -> readOrReport(at, 0, at.length()));
+        index().find(id).flatMap(at -> readOrReport(at, 0, at.length())).ifPresent(ByteBuf::release);
     }
 
     /** Probes the folders, and marks the blobs as unchecked that have a damaged chunk, or one in a lost volume or a failed folder. */
@@ -362,7 +371,10 @@ public final class Volumes implements AutoCloseable {
             throw failure("the node is stopping");
         }
         List<byte[]> records = some.stream()
-                .flatMap(at -> readOrReport(at, 0, at.length()).map(bytes -> ChunkRecord.of(at.id(), bytes)).stream())
+                .flatMap(at ->
+                        readOrReport(at, 0, at.length())
+                                .map(bytes -> ChunkRecord.of(at.id(), Buffers.toArray(bytes)))
+                                .stream())
                 .toList();
         onWriter(() -> write(records, true));
     }

@@ -1,9 +1,10 @@
 package meridian.files.meta;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -16,6 +17,7 @@ import meridian.files.chunk.BlobId;
 import meridian.files.chunk.BlobOwner;
 import meridian.files.chunk.Blobs;
 import meridian.s3.S3Error;
+import meridian.server.streaming.Buffers;
 import meridian.server.streaming.BulkInput;
 import meridian.server.streaming.PieceInput;
 
@@ -87,15 +89,15 @@ public record BodyEncryption(Encryption key, boolean ofCustomer) {
                 : blobs.write(id, owner, bytes, sizeMax);
     }
 
-    /** Reads a range of the plaintext lazily. */
-    Iterator<byte[]> read(Blobs blobs, Blob blob, long from, long to) {
+    /** Reads a range of the plaintext lazily. The caller releases the buffers that it takes. */
+    Iterator<ByteBuf> read(Blobs blobs, Blob blob, long from, long to) {
         if (!key.isEnabled()) {
             return blobs.read(blob, from, to);
         }
         long first = from / SEGMENT_BYTES;
         long end = Math.ceilDiv(to, SEGMENT_BYTES);
-        PieceInput stored =
-                new PieceInput(blobs.read(blob, first * STORED_BYTES, Math.min(blob.size(), end * STORED_BYTES)));
+        PieceInput stored = new PieceInput(
+                Buffers.toArrays(blobs.read(blob, first * STORED_BYTES, Math.min(blob.size(), end * STORED_BYTES))));
         byte[] buffer = new byte[STORED_BYTES];
         return LongStream.range(first, end)
                 .mapToObj(index -> {
@@ -103,7 +105,7 @@ public record BodyEncryption(Encryption key, boolean ofCustomer) {
                             key.decrypt(buffer, 0, stored.read(buffer, 0, STORED_BYTES), context(blob.id(), index));
                     int start = (int) Math.max(0, from - index * SEGMENT_BYTES);
                     int stop = (int) Math.min(segment.length, to - index * SEGMENT_BYTES);
-                    return stop - start == segment.length ? segment : Arrays.copyOfRange(segment, start, stop);
+                    return Unpooled.wrappedBuffer(segment, start, stop - start);
                 })
                 .iterator();
     }

@@ -24,6 +24,7 @@ import meridian.component.BackupSource;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.server.Refusal;
+import meridian.server.streaming.Buffers;
 import meridian.server.streaming.PieceInput;
 import meridian.store.KeyValue;
 
@@ -253,7 +254,7 @@ public final class BucketExport {
         body.accept(new ByteWriter(1 << 8).u8(PART).bytes(part.encode()).toArray());
         BodyEncryption encryption = objects.encryption().forBackupOf(version);
         long size = encryption.plainSize(part.blob());
-        PieceInput data = new PieceInput(encryption.read(objects.blobs(), part.blob(), 0, size));
+        PieceInput data = new PieceInput(Buffers.toArrays(encryption.read(objects.blobs(), part.blob(), 0, size)));
         for (long left = size; left > 0; left -= RECORD_BYTES) {
             byte[] record = new byte[(int) Math.min(left, RECORD_BYTES)];
             Invariant.check(

@@ -1,8 +1,9 @@
 package meridian.files.meta;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -290,18 +291,19 @@ public record ObjectStore(
         return Optional.of(new Opened(version, manifest, span, parts));
     }
 
-    /** Reads lazily, chunk by chunk. */
-    public Iterator<byte[]> read(Opened opened) {
+    /** Reads lazily, chunk by chunk. The caller releases the buffers that it takes. */
+    public Iterator<ByteBuf> read(Opened opened) {
         Span span = opened.span;
         if (opened.manifest.extents().isEmpty()) {
-            return List.of(Arrays.copyOfRange(opened.manifest.inline().array(), (int) span.from, (int) span.to))
+            return List.of(Unpooled.wrappedBuffer(
+                            opened.manifest.inline().array(), (int) span.from, (int) (span.to - span.from)))
                     .iterator();
         }
         Iterator<Manifest.Extent> extents = opened.manifest.extents().stream()
                 .filter(each -> opened.parts.containsKey(each.part()))
                 .iterator();
         return new Iterator<>() {
-            private Iterator<byte[]> chunks = Collections.emptyIterator();
+            private Iterator<ByteBuf> chunks = Collections.emptyIterator();
 
             @Override
             public boolean hasNext() {
@@ -309,7 +311,7 @@ public record ObjectStore(
             }
 
             @Override
-            public byte[] next() {
+            public ByteBuf next() {
                 if (!chunks.hasNext()) {
                     Manifest.Extent extent = extents.next();
                     chunks = encryption.read(

@@ -7,6 +7,7 @@ import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
+import meridian.server.streaming.Buffers;
 import meridian.server.streaming.PieceInput;
 
 /** @param version empty for the newest */
@@ -34,7 +35,7 @@ record CopySource(ObjectName name, String version) {
 
     static Payload payload(ObjectStore objects, ObjectStore.Opened opened, Optional<ChecksumKind> checksum) {
         return new HashedPayload(
-                new PieceInput(objects.read(opened)),
+                new PieceInput(Buffers.toArrays(objects.read(opened))),
                 opened.span().to() - opened.span().from(),
                 checksum,
                 (_, _) -> {});

@@ -1,6 +1,7 @@
-package meridian.edge.socket;
+package meridian.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -9,7 +10,6 @@ import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import meridian.testkit.Await;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -30,7 +30,7 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
         awaitCollection();
         awaitCollection();
         PooledByteBufAllocator.DEFAULT.directBuffer().release();
-        assertThat(leaks).isEmpty();
+        assertEquals(List.of(), List.copyOf(leaks), "leaked buffers");
     }
 
     /** After the second collection, the results of the first are available. */
