@@ -13,13 +13,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import meridian.base.Bytes;
 import meridian.base.Clock;
+import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.bench.process.Cleanup;
 import meridian.bench.process.FlightRecorder;
 import meridian.bench.process.Folders;
 import meridian.bench.process.Profiler;
 import meridian.bench.report.Comparison;
+import meridian.bench.report.CpuRatios;
 import meridian.bench.report.JsonReport;
 import meridian.bench.report.MachineFacts;
 import meridian.bench.report.Measure;
@@ -158,7 +161,7 @@ public final class Benchmark {
         write(folder.resolve("report.json"), json + "\n", progress);
         if (options.record()) {
             write(home.resolve("docs/benchmarks/" + benchmark + ".md"), report.markdown(), progress);
-            write(home.resolve("docs/benchmarks/data/" + benchmark + ".json"), json + "\n", progress);
+            write(recordedReport(), json + "\n", progress);
             ChartCommand.draw(home);
         }
         out.println(
@@ -167,6 +170,26 @@ public final class Benchmark {
                     case JSON -> json;
                 });
         out.flush();
+        if (options.compareWithRecord()) {
+            requireNoRegression(json, progress);
+        }
+    }
+
+    private Path recordedReport() {
+        return home.resolve("docs/benchmarks/data/" + benchmark + ".json");
+    }
+
+    private void requireNoRegression(String json, Progress progress) {
+        CpuRatios recorded = CpuRatios.ofReport(
+                Bytes.wrap(Machine.disk().read(recordedReport())).toUtf8(), MeridianSystem.NAME);
+        CpuRatios measured = CpuRatios.ofReport(json, MeridianSystem.NAME);
+        measured.byMeasure()
+                .forEach((measure, ratio) ->
+                        progress.print("%s: %.2f of the peer's operations per CPU second", measure, ratio));
+        List<String> regressions = measured.regressionsFrom(recorded);
+        if (!regressions.isEmpty()) {
+            throw new BenchFailure(String.join("\n", regressions));
+        }
     }
 
     private static void write(Path file, String text, Progress progress) {

@@ -71,6 +71,12 @@ public final class RunOptions {
     @Option(names = "--record", description = "also write the report to docs/benchmarks")
     private boolean record;
 
+    @Option(
+            names = "--check",
+            description =
+                    "fail if operations per CPU second, relative to the peer, are a quarter below the recorded ones")
+    private boolean compareWithRecord;
+
     @Option(names = "--output", defaultValue = "TEXT", description = "the stdout format: text or json (default: text)")
     private Output output = Output.TEXT;
 
@@ -113,6 +119,10 @@ public final class RunOptions {
         return record;
     }
 
+    boolean compareWithRecord() {
+        return compareWithRecord;
+    }
+
     public Path work() {
         return work.toAbsolutePath();
     }
@@ -142,6 +152,9 @@ public final class RunOptions {
         }
         if (quick && record) {
             problems.add("--quick measures nothing, so there is nothing to --record: leave one of them out");
+        }
+        if (compareWithRecord && record) {
+            problems.add("--record replaces what --check compares with: leave one of them out");
         }
         if (!problems.isEmpty()) {
             throw new BenchFailure(String.join("\n", problems));

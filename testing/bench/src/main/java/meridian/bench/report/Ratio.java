@@ -13,9 +13,10 @@ import meridian.bench.BenchFailure;
 /**
  * A recorded result relative to the benchmark's first peer.
  *
+ * @param date the day of the measurement
  * @param advantage above 1 where Meridian is better: the ratios of times and sizes are inverted
  */
-public record Ratio(String benchmark, String peer, String measure, Spread advantage) {
+public record Ratio(String benchmark, String peer, String date, String measure, Spread advantage) {
     /** From the JSON reports, and from a CSV file for the benchmarks that write none. */
     public static List<Ratio> recorded(Path folder) {
         return Machine.disk().list(folder).stream().flatMap(Ratio::read).toList();
@@ -35,7 +36,7 @@ public record Ratio(String benchmark, String peer, String measure, Spread advant
         String[] cells = row.split(",", -1);
         Spread ratio =
                 new Spread(Double.parseDouble(cells[4]), Double.parseDouble(cells[5]), Double.parseDouble(cells[6]));
-        return new Ratio(cells[0], cells[1], cells[2], advantage(ratio, cells[3].equals("higher")));
+        return new Ratio(cells[0], cells[1], cells[7], cells[2], advantage(ratio, cells[3].equals("higher")));
     }
 
     private static Stream<Ratio> ofReport(JsonNode report) {
@@ -48,6 +49,7 @@ public record Ratio(String benchmark, String peer, String measure, Spread advant
                     return new Ratio(
                             report.path("benchmark").asText(),
                             peer,
+                            report.path("date").asText().split("T", 2)[0],
                             measure.path("name").asText(),
                             advantage(
                                     new Spread(

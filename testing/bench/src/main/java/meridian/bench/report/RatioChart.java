@@ -44,7 +44,7 @@ public final class RatioChart {
     private String document(int height) {
         return String.format(Locale.ROOT, """
             <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" font-family="sans-serif" font-size="11" fill="#1f2328">
-            <style>.title{font-weight:bold;font-size:12px}.value{text-anchor:end}.tick{text-anchor:middle;fill:#59636e}path{stroke:#1f2328}.grid{stroke:#d1d9e0}</style>
+            <style>.title{font-weight:bold;font-size:12px}.value{text-anchor:end}.date{text-anchor:end;fill:#59636e}.tick{text-anchor:middle;fill:#59636e}path{stroke:#1f2328}.grid{stroke:#d1d9e0}</style>
             <rect width="100%%" height="100%%" fill="#fff"/>
             <text x="12" y="22" font-size="16" font-weight="bold">Meridian relative to each peer, on two cores</text>
             <text x="12" y="41" font-size="12">Right of 1 Meridian is better: ratios of times and sizes are inverted. Bars are medians, lines span all rounds. Grey: the rounds lie on both sides of 1. Bars end at a factor of 8.</text>
@@ -54,6 +54,8 @@ public final class RatioChart {
 
     private void group(String title, List<Ratio> ratios) {
         add("<text x='%d' y='%d' class='title'>%s</text>", left + 12, y, title);
+        String oldest = ratios.stream().map(Ratio::date).min(String::compareTo).orElseThrow();
+        add("<text x='%d' y='%d' class='date'>%s</text>", left + COLUMN_WIDTH - 12, y, oldest);
         List<String> ticks = List.of("¼", "½", "1", "2", "4");
         for (int i = 0; i < ticks.size(); i++) {
             long x = x(Math.pow(2, i - 2));

@@ -10,8 +10,10 @@ import org.junit.jupiter.api.Test;
 class RatioChartTest {
     @Test
     void a_longer_time_is_a_loss() {
-        assertThat(Ratio.ofRow("sql,patroni,failover,lower,2,1,4").advantage()).isEqualTo(new Spread(0.5, 0.25, 1));
-        assertThat(Ratio.ofRow("sql,patroni,commits,higher,2,1,4").advantage()).isEqualTo(new Spread(2, 1, 4));
+        assertThat(Ratio.ofRow("sql,patroni,failover,lower,2,1,4,2027-01-03").advantage())
+                .isEqualTo(new Spread(0.5, 0.25, 1));
+        assertThat(Ratio.ofRow("sql,patroni,commits,higher,2,1,4,2027-01-03").advantage())
+                .isEqualTo(new Spread(2, 1, 4));
     }
 
     @Test
