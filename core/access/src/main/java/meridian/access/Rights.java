@@ -12,6 +12,7 @@ import meridian.base.KeyRange;
 /** The union of one user's permissions: for each kind and action, sorted disjoint ranges. */
 record Rights(Map<Use, List<KeyRange>> ranges) {
     static final Rights NONE = new Rights(Map.of());
+    private static final Bytes FIRST_NAME = Bytes.EMPTY.successor();
     private static final List<Permission.Action> EACH =
             List.of(Permission.Action.READ, Permission.Action.WRITE, Permission.Action.ADMIN);
 
@@ -36,7 +37,12 @@ record Rights(Map<Use, List<KeyRange>> ranges) {
     boolean allow(String kind, Permission.Action action, KeyRange names) {
         return action == Permission.Action.READ_WRITE
                 ? allow(kind, Permission.Action.READ, names) && allow(kind, Permission.Action.WRITE, names)
-                : covers(ranges.getOrDefault(new Use(kind, action), List.of()), names);
+                : covers(ranges.getOrDefault(new Use(kind, action), List.of()), fromFirstName(names));
+    }
+
+    /** As in etcd, a grant of all names begins at the first name that is not empty. The range of the empty prefix begins before it. */
+    private static KeyRange fromFirstName(KeyRange names) {
+        return names.start().isEmpty() && names.contains(FIRST_NAME) ? new KeyRange(FIRST_NAME, names.end()) : names;
     }
 
     boolean hasAny(String kind) {

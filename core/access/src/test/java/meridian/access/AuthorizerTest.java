@@ -51,6 +51,18 @@ class AuthorizerTest {
     }
 
     @Test
+    void a_grant_of_the_empty_prefix_covers_the_range_of_that_prefix() {
+        Authorizer anna = with(Permission.below(Permission.KEYS, Action.READ, Bytes.EMPTY));
+        assertThat(anna.use(Permission.KEYS, Action.READ, KeyRange.prefix(Bytes.EMPTY)))
+                .isEmpty();
+        assertThat(anna.use(Permission.KEYS, Action.READ, new KeyRange(Bytes.EMPTY, name("m"))))
+                .isEmpty();
+        assertThat(with(Permission.below(Permission.KEYS, Action.READ, name("a")))
+                        .use(Permission.KEYS, Action.READ, KeyRange.prefix(Bytes.EMPTY)))
+                .isPresent();
+    }
+
+    @Test
     void an_open_end_covers_all_later_names() {
         Authorizer anna = with(new Permission(Action.READ, name("m"), Bytes.wrap(new byte[1])));
         assertThat(anna.use(Permission.KEYS, Action.READ, KeyRange.from(name("m"))))

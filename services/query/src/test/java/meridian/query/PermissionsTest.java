@@ -105,6 +105,14 @@ class PermissionsTest {
     }
 
     @Test
+    void a_grant_of_all_keys_allows_a_query_of_a_whole_space() {
+        commands.done("kv put color blue");
+        commands.enableAccessControl();
+        commands.pipe("secret\n", "role", "grant", "clerk", "read", "", "--prefix", "--user", "root");
+        assertThat(node.done("query --user anna", "from 'keys://default/'")).contains("blue");
+    }
+
+    @Test
     void a_view_is_granted_without_its_sources() {
         commands.enableAccessControl("read cards --on view", "admin mine --on view");
         node.done("query view set mine --user anna", "from cards");
