@@ -81,6 +81,18 @@ class ResidencyTest {
                     .contains("is strict: use a node in eu");
             assertThat(commands.fails("cache get shop:a" + inUs(cluster))).contains("is strict: use a node in eu");
             commands.done("cache set other a" + inUs(cluster));
+            try (RespClient client =
+                    new RespClient(SocketFactory.getDefault(), new Address("127.0.0.1", cluster.port(US, "cache")))) {
+                for (String line :
+                        List.of("dbsize", "flushall", "keys s*", "keys shop:a", "scan 0", "scan 0 count 9 MATCH *a")) {
+                    assertThat(client.request(line.split(" ")))
+                            .as(line)
+                            .asString()
+                            .startsWith("-NOPERM");
+                }
+                assertThat(client.request("keys", "o*")).isEqualTo(List.of("$other"));
+                assertThat(client.request("scan", "0", "match", "o*")).isEqualTo(List.of("$0", List.of("$other")));
+            }
 
             assertOnlyInEu(cluster);
         }

@@ -17,6 +17,7 @@ import meridian.base.KeyRange;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Client;
+import meridian.cache.engine.ClientOrigin;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.component.AccessControl;
@@ -78,7 +79,7 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public Optional<String> refusal(Client client, Command command, byte[][] args) {
-        Optional<String> denial = denial(client, command, args);
+        Optional<String> denial = denial(client.caller(), client.outlet().origin(), command, args);
         if (denial.isPresent() || keyRefusal.isEmpty() || client.caller() instanceof Caller.Node) {
             return denial;
         }
@@ -88,9 +89,9 @@ final class CacheAccess implements AccessRules {
                 .findFirst();
     }
 
-    private Optional<String> denial(Client client, Command command, byte[][] args) {
-        Authorizer authorizer =
-                authorizer(client.caller(), client.outlet().origin().isLocal());
+    @Override
+    public Optional<String> denial(Caller caller, ClientOrigin origin, Command command, byte[][] args) {
+        Authorizer authorizer = authorizer(caller, origin.isLocal());
         if (command.is(Flag.NO_AUTH) || authorizer.isUnlimited()) {
             return Optional.empty();
         }
@@ -99,12 +100,12 @@ final class CacheAccess implements AccessRules {
         }
         Optional<RequiredPermission> missing = missing(authorizer, command, args);
         if (missing.isPresent()) {
-            return Optional.of(deny(client, command, missing.get().label()));
+            return Optional.of(deny(caller, origin, command, missing.get().label()));
         }
         return RequiredPermission.isForEveryUser(command)
                         || RequiredPermission.KINDS.stream().anyMatch(authorizer::hasAny)
                 ? Optional.empty()
-                : Optional.of(deny(client, command, ""));
+                : Optional.of(deny(caller, origin, command, ""));
     }
 
     @Override
@@ -121,16 +122,16 @@ final class CacheAccess implements AccessRules {
                 .findFirst();
     }
 
-    private String deny(Client client, Command command, String name) {
+    private String deny(Caller caller, ClientOrigin origin, Command command, String name) {
         audit.record(new AuditEntry(
-                client.user(),
-                client.outlet().origin().address(),
+                Caller.nameOf(caller),
+                origin.address(),
                 "Cache/" + command.name(),
                 name,
                 AuditEntry.Outcome.REFUSED,
                 "permission denied"));
-        return "NOPERM User " + client.user() + " has no permissions to run the '" + command.name() + "' command"
-                + (name.isEmpty() ? "" : " on '" + name + "'");
+        return "NOPERM User " + Caller.nameOf(caller) + " has no permissions to run the '" + command.name()
+                + "' command" + (name.isEmpty() ? "" : " on '" + name + "'");
     }
 
     @Override

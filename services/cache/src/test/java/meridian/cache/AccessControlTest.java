@@ -90,6 +90,23 @@ class AccessControlTest {
     }
 
     @Test
+    void a_refused_command_changes_no_shard() {
+        try (CacheNodes sharded = CacheNodes.start("shards: 2", "local")) {
+            sharded.commands().enableAccessControl("readwrite a --prefix --on cache");
+            try (RespClient client = sharded.client(0)) {
+                client.request("auth", "anna", "secret");
+                client.request("set", "a", "1");
+                // The keys a and b are in different shards.
+                assertThat(client.request("mset", "a", "2", "b", "2").toString())
+                        .startsWith("-NOPERM");
+                assertThat(client.request("get", "a")).isEqualTo("$1");
+                assertThat(client.request("del", "b", "a").toString()).startsWith("-NOPERM");
+                assertThat(client.request("get", "a")).isEqualTo("$1");
+            }
+        }
+    }
+
+    @Test
     void reset_logs_out_on_every_shard() {
         try (CacheNodes sharded = CacheNodes.start("shards: 2", "local")) {
             sharded.commands().enableAccessControl("readwrite a --prefix --on cache");

@@ -1,10 +1,13 @@
 package meridian.cache.cluster;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.access.Caller;
+import meridian.base.KeyRange;
+import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Slot;
 
@@ -13,7 +16,7 @@ import meridian.cache.engine.Slot;
  *
  * @param listed the number of shards that get the commands without keys, such as SCAN. The others are of applications that the client cannot read
  */
-record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int listed) {
+record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int listed, Caller caller) {
     static final String DOWN = "CLUSTERDOWN no node in the residency of some keys is reachable";
 
     static KeySlots of(CacheCluster shared, List<ApplicationCache> applications, Caller caller) {
@@ -24,7 +27,7 @@ record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int li
         int listed = shared.caches().size() + ordered.size();
         ordered.addAll(
                 applications.stream().filter(each -> !ordered.contains(each)).toList());
-        return new KeySlots(shared, ordered, listed);
+        return new KeySlots(shared, ordered, listed, caller);
     }
 
     int shards() {
@@ -63,7 +66,38 @@ record KeySlots(CacheCluster shared, List<ApplicationCache> applications, int li
                 return error;
             }
         }
-        return Optional.empty();
+        return applications.isEmpty()
+                ? Optional.empty()
+                : searchedKeys(command, args).flatMap(this::strictRefusal);
+    }
+
+    /** Returns the range that a command lists, counts or deletes without naming the keys. */
+    private static Optional<KeyRange> searchedKeys(Command command, byte[][] args) {
+        return switch (command.name()) {
+            case "dbsize", "flushall", "flushdb", "swapdb" -> Optional.of(KeyRange.ALL);
+            case "keys" -> Optional.of(RequiredPermission.matching(args[1]));
+            case "scan" -> {
+                KeyRange range = KeyRange.ALL;
+                for (int i = 2; i + 1 < args.length; i += 2) {
+                    if (new String(args[i], StandardCharsets.US_ASCII).equalsIgnoreCase("match")) {
+                        range = RequiredPermission.matching(args[i + 1]);
+                    }
+                }
+                yield Optional.of(range);
+            }
+            default -> Optional.empty();
+        };
+    }
+
+    /** Without the keys of a strict residency, such a command would succeed with a wrong result. */
+    private Optional<String> strictRefusal(KeyRange searched) {
+        return applications.stream()
+                .filter(each ->
+                        !KeyRange.prefix(each.prefix()).intersect(searched).isEmpty())
+                .filter(each -> shared.around().rules().mayReadAll(caller, each.prefix()))
+                .flatMap(each -> each.refusal().get().stream())
+                .findFirst()
+                .map("NOPERM "::concat);
     }
 
     boolean isDown(int shard) {

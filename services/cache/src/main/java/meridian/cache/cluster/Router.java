@@ -394,6 +394,13 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                 });
             }
             case Route.Several(List<Route.Part> parts, Replies.Merge merge) -> {
+                // Each shard checks only its own keys, so the others would apply their parts of a refused command.
+                Optional<String> denial = cacheCluster.around().rules().denial(caller, client.origin(), command, args);
+                if (denial.isPresent()) {
+                    caching = null;
+                    send("-" + denial.get());
+                    return true;
+                }
                 if (!canRequest(parts.stream().mapToInt(Route.Part::shard))) {
                     return false;
                 }

@@ -114,7 +114,7 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
     }
 
     /** All names that start with the pattern's literal prefix. */
-    private static KeyRange matching(byte[] pattern) {
+    public static KeyRange matching(byte[] pattern) {
         for (int i = 0; i < pattern.length; i++) {
             if ("*?[\\".indexOf(pattern[i]) >= 0) {
                 return i == 0 ? ALL : KeyRange.prefix(Bytes.wrap(Arrays.copyOf(pattern, i)));

@@ -36,6 +36,11 @@ public interface AccessRules {
         return refusal(client, command, args).isEmpty();
     }
 
+    /** Returns the error reply if the caller lacks a permission for the command. A router asks before it divides a command among shards. */
+    default Optional<String> denial(Caller caller, ClientOrigin origin, Command command, byte[][] args) {
+        return Optional.empty();
+    }
+
     /** Returns whether the caller may read all keys with this prefix. */
     default boolean mayReadAll(Caller caller, Bytes prefix) {
         return true;
