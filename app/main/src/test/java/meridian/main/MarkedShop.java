@@ -35,8 +35,7 @@ final class MarkedShop implements AutoCloseable {
     static final String UNRESTRICTED = "home: us\n";
     static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-    private static final Path WORKERS = Path.of(
-                    System.getProperty("meridian.workers", "../../target/builds/current/workers"))
+    static final Path WORKERS = Path.of(System.getProperty("meridian.workers", "../../target/builds/current/workers"))
             .toAbsolutePath();
 
     private static final String FILE = """

@@ -74,11 +74,15 @@ final class QueryJobs implements AutoCloseable {
     }
 
     QueryApi.Status start(Request request, Task task, Consumer<QueryJob> afterwards) {
-        return start(request, task, Set.of(), afterwards);
+        return poll(request, submit(request, task, Set.of(), afterwards));
     }
 
-    /** @param resources those that another node has seen the task read */
-    QueryApi.Status start(Request request, Task task, Set<String> resources, Consumer<QueryJob> afterwards) {
+    /**
+     * Queues a job, and returns its id.
+     *
+     * @param resources those that another node has seen the task read
+     */
+    String submit(Request request, Task task, Set<String> resources, Consumer<QueryJob> afterwards) {
         if (config.workersMax() == 0) {
             throw new Refusal("This node runs no queries: see query.workers-max.");
         }
@@ -96,7 +100,7 @@ final class QueryJobs implements AutoCloseable {
             dispatch();
         }
         checks.start();
-        return poll(request, job.id);
+        return job.id;
     }
 
     /** Runs a job to its end, which {@code query.timeout} limits, and discards its result. */
@@ -121,6 +125,13 @@ final class QueryJobs implements AutoCloseable {
                 forget(job);
             }
         }
+    }
+
+    /** Returns the ids of the resources that a job reads. The set grows while the job runs. */
+    Set<String> resources(String id) {
+        return Optional.ofNullable(open.get(id))
+                .map(job -> job.access.resources())
+                .orElse(Set.of());
     }
 
     boolean cancel(Request request, String id) {

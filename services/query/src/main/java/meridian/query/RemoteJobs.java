@@ -1,9 +1,10 @@
 package meridian.query;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import meridian.analysis.Task;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
@@ -22,6 +23,7 @@ final class RemoteJobs {
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final NodeContext node;
+    private final QueryJobs jobs;
     private final Rpc<Start, Response> starts;
     private final Rpc<Fetch, Response> polls;
 
@@ -30,30 +32,41 @@ final class RemoteJobs {
 
     private record Fetch(Bytes caller, String id) {}
 
-    private record Response(QueryApi.@Nullable Status status, String error) {
-        static Response of(Supplier<QueryApi.Status> work) {
-            try {
-                return new Response(work.get(), "");
-            } catch (Refusal e) {
-                return new Response(null, Tasks.messageOf(e));
-            }
-        }
-    }
+    /** @param resources those that the job has read so far */
+    private record Response(
+            QueryApi.@Nullable Status status,
+            String error,
+            @Nullable Set<String> resources) {}
 
     /** A job on another node, which cancels it when it is no longer polled. */
     record Handle(NodeId node, QueryApi.Status last) {}
 
     RemoteJobs(NodeContext node, QueryJobs jobs) {
         this.node = node;
+        this.jobs = jobs;
         this.starts = node.cluster()
                 .rpc(
                         Rpc.Spec.bulk("query-start", Start.class, Response.class),
-                        start -> Response.of(
-                                () -> jobs.start(requestOf(start.caller), start.task, start.resources, _ -> {})));
+                        start -> respond(
+                                start.caller, request -> jobs.submit(request, start.task, start.resources, _ -> {})));
         this.polls = node.cluster()
                 .rpc(
                         Rpc.Spec.bulk("query-poll", Fetch.class, Response.class),
-                        poll -> Response.of(() -> jobs.poll(requestOf(poll.caller), poll.id)));
+                        poll -> respond(poll.caller, _ -> poll.id));
+    }
+
+    /** Polls a job for another node. An error can quote data too, so it also comes with the job's resources. */
+    private Response respond(Bytes caller, Function<Request, String> idOfJob) {
+        Set<String> resources = Set.of();
+        try {
+            Request request = requestOf(caller);
+            String id = idOfJob.apply(request);
+            resources = jobs.resources(id);
+            QueryApi.Status status = jobs.poll(request, id);
+            return new Response(status, "", Set.copyOf(resources));
+        } catch (Refusal e) {
+            return new Response(null, Tasks.messageOf(e), Set.copyOf(resources));
+        }
     }
 
     private Request requestOf(Bytes caller) {
@@ -62,19 +75,21 @@ final class RemoteJobs {
 
     Handle start(QueryJob job, Residency residency) {
         return call(
+                job,
                 starts,
                 node.residencies().nodeFor(residency),
                 new Start(AccessFeed.encode(job.request.caller()), job.task, job.access.resources()));
     }
 
     Handle poll(QueryJob job, Handle remote) {
-        return call(polls, remote.node, new Fetch(AccessFeed.encode(job.request.caller()), remote.last.id()));
+        return call(job, polls, remote.node, new Fetch(AccessFeed.encode(job.request.caller()), remote.last.id()));
     }
 
-    private static <Q> Handle call(Rpc<Q, Response> rpc, NodeId on, Q request) {
+    private static <Q> Handle call(QueryJob job, Rpc<Q, Response> rpc, NodeId on, Q request) {
         Response response = rpc.call(on, request, TIMEOUT)
-                .exceptionally(e -> new Response(null, "The query failed on " + on + ": " + Tasks.messageOf(e)))
+                .exceptionally(e -> new Response(null, "The query failed on " + on + ": " + Tasks.messageOf(e), null))
                 .join();
+        job.access.requireServable(Objects.requireNonNullElse(response.resources, Set.<String>of()).stream());
         return new Handle(on, Optional.ofNullable(response.status).orElseThrow(() -> new Refusal(response.error)));
     }
 }

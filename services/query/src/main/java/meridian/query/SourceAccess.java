@@ -105,11 +105,16 @@ final class SourceAccess implements AutoCloseable {
         return elsewhere;
     }
 
+    /** Adds resources that the job reads, here or on another node. It fails if a strict residency keeps one from passing this node. */
+    void requireServable(Stream<String> ids) {
+        ids.forEach(resources::add);
+        resources.forEach(node.residencies()::requireServable);
+    }
+
     /** Fails the job unless this node may store the content of these resources. */
     private void requireResident(Stream<String> ids) {
         Residencies residencies = node.residencies();
-        ids.forEach(resources::add);
-        resources.forEach(residencies::requireServable);
+        requireServable(ids);
         Residency common = resources.stream()
                 .map(residencies::of)
                 .reduce(
