@@ -92,6 +92,11 @@ public final class Authorizer {
                         .anyMatch(role -> !role.permissions().isEmpty());
     }
 
+    /** Returns the names of the user's roles, or none if the caller is no valid user. */
+    public List<String> roles() {
+        return user().map(Access.User::roles).orElse(List.of());
+    }
+
     /** Requires any role. */
     public Optional<AccessProblem> anyRole() {
         return login().or(() ->

@@ -151,6 +151,20 @@ class ReceiverTest {
     }
 
     @Test
+    void a_user_with_the_role_of_one_application_sends_as_that_application() {
+        node.commands.enableAccessControl();
+        try {
+            node.commands.done("user grant anna app-shop --user root");
+            String token = "authorization: Bearer "
+                    + node.commands.done("token create --user anna").strip();
+
+            assertThat(node.post("logs", "{}", token)).startsWith("200");
+        } finally {
+            node.commands.disableAccessControl();
+        }
+    }
+
+    @Test
     void the_gateway_counts_the_requests_that_it_does_not_record() {
         Telemetry telemetry = node.cluster.node(0).services().use(Telemetry.class);
         assertThat(telemetry.beginRequest("other-web", "GET", null)).isNull();

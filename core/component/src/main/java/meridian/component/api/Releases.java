@@ -15,7 +15,7 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
     /** The name of an application's user and role is this and its own. */
     String ACCOUNT_PREFIX = "app-";
 
-    /** Returns the application whose user has this name. */
+    /** Returns the application whose user or role has this name. */
     static Optional<String> applicationOf(String user) {
         return Optional.of(user)
                 .filter(name -> name.startsWith(ACCOUNT_PREFIX))

@@ -1,5 +1,6 @@
 package meridian.telemetry.ingest;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Authorizer;
@@ -32,7 +33,7 @@ public record Intake(
     /** The id of {@code telemetry.forward} in the exports of a residency. */
     private static final String FORWARD = "endpoints/telemetry";
 
-    /** The header that names a request's application. An application's own user needs none. */
+    /** The header that names a request's application. An application's own user needs none, nor does a user with the role of one application. */
     public static final String APPLICATION_HEADER = "meridian-application";
 
     /** Returns the application as which the request may write, or fails with a {@link Refusal}. */
@@ -52,6 +53,7 @@ public record Intake(
                                 "A valid token is required, in the header Authorization.");
                     }
                     String application = named.or(() -> Releases.applicationOf(Caller.nameOf(caller)))
+                            .or(() -> applicationOfRoles(user))
                             .orElse(Tenants.DEFAULT);
                     Denials.of(user, Telemetry.PERMISSION, Action.WRITE, application)
                             .ifPresent(denial -> {
@@ -62,6 +64,14 @@ public record Intake(
                     });
                     return application;
                 });
+    }
+
+    /** A workload from single sign-on has its own name, and the role of its application. */
+    private static Optional<String> applicationOfRoles(Authorizer user) {
+        List<String> applications = user.roles().stream()
+                .flatMap(role -> Releases.applicationOf(role).stream())
+                .toList();
+        return applications.size() == 1 ? Optional.of(applications.getFirst()) : Optional.empty();
     }
 
     boolean hasDestination() {
