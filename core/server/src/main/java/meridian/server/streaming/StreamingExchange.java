@@ -105,6 +105,10 @@ public final class StreamingExchange {
             }
             bodyEnded = next instanceof LastHttpContent;
             pace.moved(piece.readableBytes());
+            if (!bodyEnded) {
+                // Virtual threads are not preempted, and a fast client never makes this one wait.
+                Thread.yield();
+            }
         }
         return piece.isReadable();
     }

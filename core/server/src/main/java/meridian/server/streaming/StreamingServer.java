@@ -14,7 +14,8 @@ import meridian.server.Tasks;
 
 /**
  * Streaming HTTP server: event loops read headers and bodies, and a pool thread serves each request, with backpressure
- * on the client.
+ * on the client. The pool limits the concurrent requests. Its threads are virtual, so that a busy server does not wake a kernel thread
+ * for each request.
  */
 public final class StreamingServer implements AutoCloseable {
     public static final int CONNECTIONS_MAX = 1024;
@@ -41,7 +42,7 @@ public final class StreamingServer implements AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(CONNECTIONS_MAX),
-                Tasks.threads("http-"));
+                Tasks.virtualThreads("http-"));
         threads.allowCoreThreadTimeOut(true);
         BooleanSupplier saturated = () -> !threads.getQueue().isEmpty() && threads.getActiveCount() == requestsMax;
         listener.accept(client -> client.channel()
