@@ -82,6 +82,8 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
                 steps.begin(component.name());
                 component.trainAot(installation.build());
             }
+            steps.begin("dev");
+            trainDev();
             steps.begin("exit");
         }
         return ExitCode.OK;
@@ -120,6 +122,18 @@ final class AotTrainCommand extends BaseCommand implements Callable<Integer> {
             run(cluster.nodes(), steps, () -> execute("status --data=" + folder));
         } finally {
             disk.delete(folder);
+        }
+    }
+
+    /** It must come last, because {@code dev} changes the temporary folder of the process. */
+    private void trainDev() {
+        try {
+            if (execute("dev --only etcd,redis,s3 --port 0 --bucket training --data=" + folder() + " -- true")
+                    != ExitCode.OK) {
+                throw new Failure("The training run's 'dev' failed.");
+            }
+        } finally {
+            disk.delete(folder());
         }
     }
 
