@@ -1,7 +1,5 @@
 package meridian.files;
 
-import org.junit.jupiter.api.extension.ExtendWith;
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -13,7 +11,9 @@ import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
 import meridian.files.s3.HashedPayload;
 import meridian.s3.ObjectName;
+import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Chunks are read into pooled buffers, which the garbage collector does not free. */

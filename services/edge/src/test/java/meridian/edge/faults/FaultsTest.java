@@ -1,6 +1,5 @@
 package meridian.edge.faults;
 
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -16,6 +15,7 @@ import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
 import meridian.server.config.ConfigFile;
+import meridian.testkit.NoLeaks;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package meridian.edge.faults;
 
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.buffer.PooledByteBufAllocator;
@@ -20,6 +19,7 @@ import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
 import meridian.server.config.ConfigFile;
+import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

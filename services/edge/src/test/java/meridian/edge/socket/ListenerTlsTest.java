@@ -1,6 +1,5 @@
 package meridian.edge.socket;
 
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import javax.net.ssl.SSLSocket;
 import meridian.base.Machine;
 import meridian.server.EventLoops;
 import meridian.testkit.Await;
+import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

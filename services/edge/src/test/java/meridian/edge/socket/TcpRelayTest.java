@@ -1,6 +1,5 @@
 package meridian.edge.socket;
 
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -18,6 +17,7 @@ import meridian.base.Machine;
 import meridian.base.Network;
 import meridian.server.EventLoops;
 import meridian.testkit.Await;
+import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,5 @@
 package meridian.edge.socket;
 
-import meridian.testkit.NoLeaks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +15,7 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.server.EventLoops;
 import meridian.testkit.Await;
+import meridian.testkit.NoLeaks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
