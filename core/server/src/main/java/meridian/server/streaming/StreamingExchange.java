@@ -90,6 +90,7 @@ public final class StreamingExchange {
         };
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // A virtual thread that yields always frees its carrier.
     private boolean fill() throws IOException {
         if (!continued && HttpUtil.is100ContinueExpected(head)) {
             inbound.channel.writeAndFlush(
