@@ -18,6 +18,9 @@ public final class Child {
     /** A process can allocate about a gigabyte per second. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
+    /** A cgroup enforces the limits between two polls. */
+    private static final Duration CGROUP_POLL_INTERVAL = Duration.ofSeconds(1);
+
     /** The others get three seconds to follow the first process. */
     private static final int GRACE_POLLS = 12;
 
@@ -68,10 +71,13 @@ public final class Child {
     }
 
     void watch() {
+        Thread watcher = Thread.currentThread();
+        var _ = process.onExit().thenRun(() -> LockSupport.unpark(watcher));
         try {
             for (int ended = 0; ended < GRACE_POLLS && violation().isEmpty(); ended += process.isAlive() ? 0 : 1) {
-                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-                List<ProcessTable.Entry> members = members();
+                Duration interval = cgroup.isPresent() && process.isAlive() ? CGROUP_POLL_INTERVAL : POLL_INTERVAL;
+                LockSupport.parkNanos(interval.toNanos());
+                List<ProcessTable.Entry> members = members(process.isAlive() ? POLL_INTERVAL : Duration.ZERO);
                 if (members.isEmpty() && !process.isAlive()) {
                     break;
                 }
@@ -88,10 +94,15 @@ public final class Child {
     }
 
     List<ProcessTable.Entry> members() {
+        return members(Duration.ZERO);
+    }
+
+    /** @param ageMax processes that have started within this time may be missing */
+    private List<ProcessTable.Entry> members(Duration ageMax) {
         return Stream.concat(
                         cgroup
                                 .map(Cgroups.Group::members)
-                                .orElseGet(() -> node.processes.marked(sandbox.mark))
+                                .orElseGet(() -> node.processes.marked(sandbox.mark, ageMax))
                                 .stream(),
                         Stream.of(process.pid()).filter(_ -> process.isAlive()))
                 .distinct()

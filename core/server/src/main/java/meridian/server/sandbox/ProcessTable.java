@@ -79,8 +79,23 @@ final class ProcessTable {
         }
     }
 
-    /** Returns the processes with the mark, possibly without the first one, which sets it only after its start. */
-    synchronized List<Long> marked(long mark) {
+    /**
+     * Returns the processes with the mark, possibly without the first one, which sets it only after its start.
+     *
+     * @param ageMax of an earlier scan that may be used, so that all children share one
+     */
+    synchronized List<Long> marked(long mark, Duration ageMax) {
+        if (marks.isEmpty() || Machine.ticker().since(scannedNanos).compareTo(ageMax) >= 0) {
+            scan();
+        }
+        String wanted = Long.toString(mark);
+        return marks.entrySet().stream()
+                .filter(each -> each.getValue().equals(wanted))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private void scan() {
         // After a pause a pid may belong to another process.
         Map<Long, String> known = Machine.ticker().since(scannedNanos).compareTo(CACHE_AGE_MAX) < 0 ? marks : Map.of();
         scannedNanos = Machine.ticker().nanos();
@@ -92,11 +107,6 @@ final class ProcessTable {
                         pid -> pid,
                         pid -> Objects.requireNonNullElseGet(
                                 known.get(pid), () -> limit(PROC.resolve(pid + "/limits"), "Max file locks"))));
-        String wanted = Long.toString(mark);
-        return marks.entrySet().stream()
-                .filter(each -> each.getValue().equals(wanted))
-                .map(Map.Entry::getKey)
-                .toList();
     }
 
     /** Returns a soft limit as it is written in the file. */

@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
@@ -208,7 +209,7 @@ class SandboxTest {
         try {
             long detached = Long.parseLong(child.process().inputReader().readLine());
 
-            assertThat(new ProcessTable().marked(sandbox.mark)).contains(detached);
+            assertThat(new ProcessTable().marked(sandbox.mark, Duration.ZERO)).contains(detached);
         } finally {
             child.kill();
         }
