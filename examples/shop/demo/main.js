@@ -19,6 +19,8 @@ async function requireFreePort(url) {
 try {
   await Promise.all([VIEW, CONSOLE, ...Object.values(REGIONS)].map(requireFreePort));
   const cluster = new Cluster(process.argv[2]);
+  // At the demo's load, the optimising compiler would cost more CPU time than it saves.
+  cluster.env.MERIDIAN_JAVA_OPTIONS = "-XX:TieredStopAtLevel=1";
   await cluster.start();
   await cluster.deploy();
   const shoppers = new Shoppers();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Machine;
@@ -40,8 +41,15 @@ public final class NodeLauncher {
     /** Returns when all nodes serve linearizable reads; throws {@link Failure} if one fails to start. */
     void start(List<LocalNode> nodes, List<String> javaOptions) {
         refusePortsInUse(nodes);
+        // The command's own options come last, and so override those of the environment.
+        List<String> options = Stream.concat(
+                        Machine.variable("MERIDIAN_JAVA_OPTIONS").stream()
+                                .flatMap(words -> Stream.of(words.split("\\s+")))
+                                .filter(word -> !word.isEmpty()),
+                        javaOptions.stream())
+                .toList();
         List<Started> started =
-                nodes.stream().map(node -> launch(node, javaOptions)).toList();
+                nodes.stream().map(node -> launch(node, options)).toList();
         awaitReady(started);
     }
 
