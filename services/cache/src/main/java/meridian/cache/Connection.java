@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +36,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final List<ByteBuf> early = new ArrayList<>();
 
     private @Nullable ClientHandler conversation;
+    private boolean flushScheduled;
 
     private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
         this.origin = client.channel().remoteAddress() instanceof InetSocketAddress remote
@@ -53,6 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     static void open(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
         Connection connection = new Connection(client, cacheCluster, slow, insecure);
         client.channel().config().setAutoRead(false);
+        client.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
         client.channel().pipeline().addLast(connection);
         connection.open();
     }
@@ -112,6 +116,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
         }
     }
 
+    /** A client that has closed only its output still gets the replies whose flush is scheduled. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            context.flush().close();
+        } else {
+            context.fireUserEventTriggered(event);
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         Tasks.report(cause);
@@ -120,13 +134,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
 
     // The session's view of the connection.
 
+    /** Small replies leave after the loop has served all ready connections, so that a client with many of them wakes less often. */
     @Override
     public void send(ByteBuf replies) {
         int bytes = replies.readableBytes();
-        channel.writeAndFlush(replies, channel.voidPromise());
+        channel.write(replies, channel.voidPromise());
+        if (!channel.isWritable()) {
+            channel.flush();
+        } else if (!flushScheduled) {
+            flushScheduled = true;
+            channel.eventLoop().execute(this::flush);
+        }
         if (!channel.isWritable() && channel.isActive()) {
             slow.fellBehind(channel, bytes);
         }
+    }
+
+    private void flush() {
+        flushScheduled = false;
+        channel.flush();
     }
 
     @Override

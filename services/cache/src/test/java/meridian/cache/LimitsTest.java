@@ -105,6 +105,19 @@ class LimitsTest {
         }
     }
 
+    /** As {@code nc} does. The request and the end of the input often arrive in one read. */
+    @Test
+    void a_client_that_closes_its_output_gets_its_replies() throws IOException {
+        for (int i = 0; i < 100; i++) {
+            try (Socket socket = new Socket(
+                    InetAddress.getLoopbackAddress(), server.address().port())) {
+                socket.getOutputStream().write("ping\r\n".getBytes(StandardCharsets.US_ASCII));
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream()).hasContent("+PONG\r\n");
+            }
+        }
+    }
+
     @Test
     void a_length_has_few_digits() throws IOException {
         assertThat(sendRaw("*" + "0".repeat(100))).contains("invalid multibulk length");
