@@ -34,6 +34,12 @@ kill -INT -- -$first
 wait $first || test $? = 130
 test -z "$(processes)$(ls -A "$SCRATCH/tmp")"
 
+# Without an initial topic, the first client starts Kafka.
+./meridian dev --only kafka -- bash -ec '
+  ./meridian status | grep -i "kafka.*idle"
+  echo hello | kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t first
+  test "$(kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -C -t first -e -q)" = hello'
+
 # The same options again change nothing in kept data, also with access control on.
 kept=(./meridian dev --port 0 --data "$SCRATCH/kept" --key color=blue --topic orders --bucket photos)
 "${kept[@]}" -- sh -ec '
