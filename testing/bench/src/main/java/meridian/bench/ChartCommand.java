@@ -8,7 +8,7 @@ import meridian.bench.report.RatioChart;
 import picocli.CommandLine.Command;
 
 /** {@code bench chart}. */
-@Command(name = "chart", description = "Draws docs/benchmarks/ratios.svg from the recorded results.")
+@Command(name = "chart", description = "Draws the charts in docs/benchmarks from the recorded results.")
 final class ChartCommand implements Runnable {
     @Override
     public void run() {
@@ -17,6 +17,7 @@ final class ChartCommand implements Runnable {
 
     static void draw(Path home) {
         Path folder = home.resolve("docs/benchmarks");
-        Folders.write(folder.resolve("ratios.svg"), RatioChart.svg(Ratio.recorded(folder.resolve("data"))));
+        RatioChart.files(Ratio.recorded(folder.resolve("data")))
+                .forEach((name, svg) -> Folders.write(folder.resolve(name), svg));
     }
 }

@@ -3,6 +3,7 @@ package meridian.bench.report;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -16,13 +17,38 @@ public final class RatioChart {
     private static final int PIXELS_PER_DOUBLING = 22;
     private static final int FACTOR_MAX = 8;
 
+    /** The main benchmark of each component. The README shows these. */
+    private static final Set<String> MAIN = Set.of(
+            "cache",
+            "cdn",
+            "edge",
+            "etcd",
+            "files-minio",
+            "locks",
+            "log",
+            "messaging",
+            "pipelines",
+            "postgres",
+            "queries",
+            "registry",
+            "time",
+            "zookeeper");
+
     private final StringBuilder shapes = new StringBuilder();
     private int left;
     private int y = TOP;
 
     private RatioChart() {}
 
-    public static String svg(List<Ratio> ratios) {
+    /** Returns the charts by their file names: one of the main benchmarks, and one of all others. */
+    public static Map<String, String> files(List<Ratio> ratios) {
+        return ratios.stream()
+                .collect(Collectors.groupingBy(
+                        each -> MAIN.contains(each.benchmark()) ? "ratios.svg" : "variants.svg",
+                        Collectors.collectingAndThen(Collectors.toList(), RatioChart::svg)));
+    }
+
+    private static String svg(List<Ratio> ratios) {
         Map<String, List<Ratio>> groups = ratios.stream()
                 .collect(Collectors.groupingBy(
                         each -> each.benchmark() + " / " + each.peer(), TreeMap::new, Collectors.toList()));

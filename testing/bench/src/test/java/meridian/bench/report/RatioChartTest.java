@@ -2,8 +2,7 @@ package meridian.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -17,11 +16,14 @@ class RatioChartTest {
     }
 
     @Test
-    void the_published_chart_shows_the_recorded_results() throws IOException {
+    void the_published_charts_show_the_recorded_results() {
         Path folder = Path.of("../../docs/benchmarks");
 
-        assertThat(Files.readString(folder.resolve("ratios.svg")))
-                .as("run ./meridian bench chart")
-                .isEqualTo(RatioChart.svg(Ratio.recorded(folder.resolve("data"))));
+        assertThat(RatioChart.files(Ratio.recorded(folder.resolve("data"))))
+                .containsOnlyKeys("ratios.svg", "variants.svg")
+                .allSatisfy((name, svg) -> assertThat(folder.resolve(name))
+                        .as("run ./meridian bench chart")
+                        .content(StandardCharsets.UTF_8)
+                        .isEqualTo(svg));
     }
 }
