@@ -105,7 +105,7 @@ class LimitsTest {
         }
     }
 
-    /** As {@code nc} does. The request and the end of the input often arrive in one read. */
+    /** The server must read the request and the end of the input together, so the test connects many times. */
     @Test
     void a_client_that_closes_its_output_gets_its_replies() throws IOException {
         for (int i = 0; i < 100; i++) {

@@ -18,10 +18,10 @@ public final class Child {
     /** A process can allocate about a gigabyte per second. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    /** A cgroup enforces the limits between two polls. */
+    /** A child in a cgroup is polled less often, because the kernel enforces its limits. */
     private static final Duration CGROUP_POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** The others get three seconds to follow the first process. */
+    /** After the first process has exited, the others have about three seconds to exit too. */
     private static final int GRACE_POLLS = 12;
 
     private static final int KILL_ROUNDS_MAX = 100;

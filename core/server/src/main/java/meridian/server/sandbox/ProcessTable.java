@@ -82,7 +82,7 @@ final class ProcessTable {
     /**
      * Returns the processes with the mark, possibly without the first one, which sets it only after its start.
      *
-     * @param ageMax of an earlier scan that may be used, so that all children share one
+     * @param ageMax an earlier scan is used again if it is younger than this
      */
     synchronized List<Long> marked(long mark, Duration ageMax) {
         if (marks.isEmpty() || Machine.ticker().since(scannedNanos).compareTo(ageMax) >= 0) {
