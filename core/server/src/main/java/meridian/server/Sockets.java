@@ -62,7 +62,7 @@ public final class Sockets implements AutoCloseable {
     public ServerBootstrap server(ChannelHandler connection) {
         return new ServerBootstrap()
                 .group(loops.group())
-                .channel(loops.serverChannel())
+                .channelFactory(loops::newServer)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override

@@ -254,7 +254,7 @@ public final class EtcdServer implements AutoCloseable {
                         new InetSocketAddress(listen.host(), number), InternalNettyServerCredentials.create(port))
                 .bossEventLoopGroup(sockets.loops().group())
                 .workerEventLoopGroup(sockets.loops().group())
-                .channelType(sockets.loops().serverChannel())
+                .channelFactory(sockets.loops()::newServer)
                 .directExecutor()
                 .addTransportFilter(new Peer())
                 .intercept(new RequestIntake(unfinished, large))
