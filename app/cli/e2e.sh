@@ -34,6 +34,12 @@ kill -INT -- -$first
 wait $first || test $? = 130
 test -z "$(processes)$(ls -A "$SCRATCH/tmp")"
 
+# The nodes of `up` get the JVM options too.
+MERIDIAN_DATA=$SCRATCH/up ./meridian up --nodes 1 --base-port 22379
+nodes=$(processes)
+MERIDIAN_DATA=$SCRATCH/up ./meridian down
+test -n "$nodes"
+
 # Without an initial topic, the first client starts Kafka.
 ./meridian dev --only kafka -- bash -ec '
   ./meridian status | grep -i "kafka.*idle"

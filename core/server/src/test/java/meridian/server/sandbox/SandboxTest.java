@@ -203,6 +203,22 @@ class SandboxTest {
     }
 
     @Test
+    void children_share_a_scan_of_the_processes_until_it_is_too_old() throws IOException {
+        ProcessTable table = new ProcessTable();
+        Sandbox sandbox = sandbox(2);
+        table.marked(0, Duration.ZERO);
+        Child child = start(sandbox, "echo $$; sleep 100");
+        try {
+            long pid = Long.parseLong(child.process().inputReader().readLine());
+
+            assertThat(table.marked(sandbox.mark, Duration.ofHours(1))).isEmpty();
+            assertThat(table.marked(sandbox.mark, Duration.ZERO)).contains(pid);
+        } finally {
+            child.kill();
+        }
+    }
+
+    @Test
     void a_detached_process_is_found_without_cgroups_and_cannot_drop_its_mark() throws IOException {
         Sandbox sandbox = sandbox(2);
         Child child = start(sandbox, "(ulimit -x 1 2>/dev/null; setsid sh -c 'echo $$; exec sleep 100' &); sleep 100");
