@@ -172,7 +172,9 @@ public final class RunOptions {
         facts.put("rounds", Integer.toString(schedule.rounds()));
         facts.put(
                 "warm-up",
-                schedule.warmup().toSeconds() + " s with all workloads at once, in "
+                schedule.warmup().toSeconds() + " s ("
+                        + Schedule.nativeWarmup(schedule.warmup()).toSeconds()
+                        + " s without a JVM) with all workloads at once, in "
                         + (staysUp ? "the first turn; the systems stay up for the others" : "every turn"));
         facts.put(
                 "window",

@@ -77,7 +77,7 @@ final class SystemRound {
             contender.suite().fill(running.endpoints());
         }
         if (!workloads.isEmpty() && warmUp.isPositive()) {
-            warmUp(workloads, warmUp, _ -> {});
+            warmUp(workloads, contender.system().onJvm() ? warmUp : Schedule.nativeWarmup(warmUp), _ -> {});
         }
         workloads.forEach(workload -> samples.add(sample(workload)));
         return samples;

@@ -47,10 +47,12 @@ record ConsumeWorkload(Measure measure, Kafka kafka, String topic) implements Wo
                 while (isWanted()) {
                     long begin = now();
                     int count = consumer.poll(POLL).count();
-                    if (count == 0) {
-                        consumer.seekToBeginning(all);
-                    } else {
+                    if (count > 0) {
                         ended(begin, count);
+                    }
+                    // An empty poll does not mark the end: the fetch may still be running, and a seek would discard it.
+                    if (all.stream().allMatch(each -> consumer.currentLag(each).orElse(1) == 0)) {
+                        consumer.seekToBeginning(all);
                     }
                 }
             }
