@@ -12,7 +12,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -49,7 +48,6 @@ import org.jspecify.annotations.Nullable;
  * Sockets} there.
  */
 public final class EventLoops implements AutoCloseable {
-    private static final int ACCEPTS_PER_TURN = 64;
     private static final long CLOSING_SECONDS_MAX = 5;
 
     private final Kernel kernel;
@@ -75,7 +73,7 @@ public final class EventLoops implements AutoCloseable {
      */
     private record Kernel(
             IoHandlerFactory io,
-            Supplier<ServerSocketChannel> server,
+            Class<? extends ServerSocketChannel> server,
             Supplier<SocketChannel> client,
             Supplier<DatagramChannel> datagrams,
             Supplier<ServerChannel> unixServer,
@@ -100,7 +98,7 @@ public final class EventLoops implements AutoCloseable {
         private static Kernel epoll() {
             return new Kernel(
                     EpollIoHandler.newFactory(),
-                    EpollServerSocketChannel::new,
+                    EpollServerSocketChannel.class,
                     EpollSocketChannel::new,
                     EpollDatagramChannel::new,
                     EpollServerDomainSocketChannel::new,
@@ -112,7 +110,7 @@ public final class EventLoops implements AutoCloseable {
         private static Kernel nio() {
             return new Kernel(
                     NioIoHandler.newFactory(),
-                    NioServerSocketChannel::new,
+                    NioServerSocketChannel.class,
                     NioSocketChannel::new,
                     NioDatagramChannel::new,
                     NioServerDomainSocketChannel::new,
@@ -156,20 +154,8 @@ public final class EventLoops implements AutoCloseable {
         return group.next();
     }
 
-    public ServerSocketChannel newServer() {
-        return acceptingBursts(kernel.server.get());
-    }
-
-    /**
-     * Lets a listener accept many connections in one turn of its loop. On epoll, Netty otherwise assumes after the first
-     * that there is nothing more to read, so that new connections to a busy loop can wait for minutes.
-     */
-    private static <C extends ServerChannel> C acceptingBursts(C listener) {
-        listener.config()
-                .setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator()
-                        .respectMaybeMoreData(false)
-                        .maxMessagesPerRead(ACCEPTS_PER_TURN));
-        return listener;
+    public Class<? extends ServerSocketChannel> serverChannel() {
+        return kernel.server;
     }
 
     public SocketChannel newClient() {
@@ -178,7 +164,7 @@ public final class EventLoops implements AutoCloseable {
 
     /** Listens on a Unix domain socket. Accepted channels do not read until they are told to. */
     public ChannelFuture listen(Path socket, ChannelHandler connection) {
-        ChannelFactory<ServerChannel> channels = () -> acceptingBursts(kernel.unixServer.get());
+        ChannelFactory<ServerChannel> channels = kernel.unixServer::get;
         return new ServerBootstrap()
                 .group(group)
                 .channelFactory(channels)

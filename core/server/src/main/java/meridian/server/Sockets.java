@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -23,6 +24,7 @@ import meridian.base.Address;
 
 /** One server's sockets and timers on the process's event loops, which are all closed with it. */
 public final class Sockets implements AutoCloseable {
+    private static final int ACCEPTS_PER_TURN = 64;
     private static final long CLOSING_SECONDS_MAX = 5;
 
     private final EventLoops loops;
@@ -62,7 +64,7 @@ public final class Sockets implements AutoCloseable {
     public ServerBootstrap server(ChannelHandler connection) {
         return new ServerBootstrap()
                 .group(loops.group())
-                .channelFactory(loops::newServer)
+                .channel(loops.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -71,6 +73,20 @@ public final class Sockets implements AutoCloseable {
                         channel.pipeline().addLast(connection);
                     }
                 });
+    }
+
+    /**
+     * Returns a server that accepts many connections in one turn of its loop. On epoll, Netty otherwise accepts only one,
+     * so that new connections to an overloaded loop can wait for minutes. It does not suit a port with a low {@link
+     * ConnectionLimit}, which would evict the connections of a burst that could have waited in the kernel's queue.
+     */
+    public ServerBootstrap serverForBursts(ChannelHandler connection) {
+        return server(connection)
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator()
+                                .respectMaybeMoreData(false)
+                                .maxMessagesPerRead(ACCEPTS_PER_TURN));
     }
 
     /** @throws UncheckedIOException if the port cannot be bound */

@@ -54,7 +54,9 @@ class SocketsTest {
         };
         try (Sockets sockets = Sockets.alone(1, io)) {
             Channel listener = sockets.listen(
-                    sockets.server(new LoggingHandler()).handler(counter).option(ChannelOption.AUTO_READ, false),
+                    sockets.serverForBursts(new LoggingHandler())
+                            .handler(counter)
+                            .option(ChannelOption.AUTO_READ, false),
                     new Address("127.0.0.1", 0));
             InetSocketAddress address = (InetSocketAddress) listener.localAddress();
             for (int i = 0; i < burst; i++) {

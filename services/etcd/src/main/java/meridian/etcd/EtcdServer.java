@@ -254,7 +254,7 @@ public final class EtcdServer implements AutoCloseable {
                         new InetSocketAddress(listen.host(), number), InternalNettyServerCredentials.create(port))
                 .bossEventLoopGroup(sockets.loops().group())
                 .workerEventLoopGroup(sockets.loops().group())
-                .channelFactory(sockets.loops()::newServer)
+                .channelType(sockets.loops().serverChannel())
                 .directExecutor()
                 .addTransportFilter(new Peer())
                 .intercept(new RequestIntake(unfinished, large))

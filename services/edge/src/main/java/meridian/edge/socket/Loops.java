@@ -59,7 +59,7 @@ public final class Loops implements AutoCloseable {
 
     /** Starts accepting connections. */
     ListeningSockets accept(ListenerConfig listener, ConnectionInitializer reception) {
-        ServerBootstrap server = sockets.server(reception)
+        ServerBootstrap server = sockets.serverForBursts(reception)
                 .handler(reception.door())
                 .option(ChannelOption.SO_BACKLOG, config.backlogMax())
                 .option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
