@@ -40,12 +40,6 @@ nodes=$(processes)
 MERIDIAN_DATA=$SCRATCH/up ./meridian down
 test -n "$nodes"
 
-# Without an initial topic, the first client starts Kafka.
-./meridian dev --only kafka -- bash -ec '
-  ./meridian status | grep -i "kafka.*idle"
-  echo hello | kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t first
-  test "$(kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -C -t first -e -q)" = hello'
-
 # The same options again change nothing in kept data, also with access control on.
 kept=(./meridian dev --port 0 --data "$SCRATCH/kept" --key color=blue --topic orders --bucket photos)
 "${kept[@]}" -- sh -ec '

@@ -66,12 +66,6 @@ final class KafkaProtocol implements ClientProtocol {
         return List.of(TOPIC);
     }
 
-    /** The broker is a process of its own, whose start takes longer than the node's. Creating an initial topic starts it. */
-    @Override
-    public boolean isLazyInDev() {
-        return true;
-    }
-
     @Override
     public void configureDev(ObjectNode section, String advertisedHost, Function<DevOption, List<String>> options) {
         section.put("advertised-host", advertisedHost);
