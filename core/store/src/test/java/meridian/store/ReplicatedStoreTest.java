@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
+import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 import meridian.store.log.FeatureLevel;
@@ -121,8 +122,12 @@ class ReplicatedStoreTest {
         assertThat(store.status().compactedRevision()).isEqualTo(second);
         assertThat(store.status().sizeOnDisk()).isPositive();
         store.defragment();
+        // The store's background tasks may append an entry at any time.
+        Position before = machine.applied();
         try (StateMachine.Snapshot snapshot = store.snapshot()) {
-            assertThat(snapshot.position()).isEqualTo(machine.applied());
+            assertThat(snapshot.position().term()).isEqualTo(before.term());
+            assertThat(snapshot.position().index())
+                    .isBetween(before.index(), machine.applied().index());
         }
     }
 
