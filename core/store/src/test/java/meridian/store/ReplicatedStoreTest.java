@@ -13,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
-import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 import meridian.store.log.FeatureLevel;
@@ -46,15 +45,15 @@ class ReplicatedStoreTest {
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
         store = ReplicatedStore.open(
                 machine, replicator, StoreConfig.DEFAULT, Machine.clock(), Machine.ticker(), Machine.randomness());
-        // Raising the feature level takes an entry, and some tests count entries.
-        while (featureLevel() == FeatureLevel.UNSET) {
+        // Raising the feature level and setting the quota each take an entry, and some tests count entries.
+        while (!isInitialized()) {
             TimeUnit.MILLISECONDS.sleep(5);
         }
     }
 
-    private int featureLevel() {
+    private boolean isInitialized() {
         try (View view = machine.view()) {
-            return view.state().featureLevel();
+            return view.state().featureLevel() != FeatureLevel.UNSET && view.quota() != 0;
         }
     }
 
@@ -122,12 +121,8 @@ class ReplicatedStoreTest {
         assertThat(store.status().compactedRevision()).isEqualTo(second);
         assertThat(store.status().sizeOnDisk()).isPositive();
         store.defragment();
-        // The store's background tasks may append an entry at any time.
-        Position before = machine.applied();
         try (StateMachine.Snapshot snapshot = store.snapshot()) {
-            assertThat(snapshot.position().term()).isEqualTo(before.term());
-            assertThat(snapshot.position().index())
-                    .isBetween(before.index(), machine.applied().index());
+            assertThat(snapshot.position()).isEqualTo(machine.applied());
         }
     }
 
