@@ -142,6 +142,14 @@ public final class NettyTransport implements Transport {
     }
 
     @Override
+    public List<NodeId> connected() {
+        return peers.all().stream()
+                .filter(link -> link.connector().isConnected())
+                .map(Link::peer)
+                .toList();
+    }
+
+    @Override
     public Runnable onDisconnect(Runnable listener) {
         context.disconnectListeners().add(listener);
         return () -> context.disconnectListeners().remove(listener);

@@ -44,6 +44,14 @@ public interface Transport extends AutoCloseable {
     /** Returns the link status of each registered peer. */
     List<LinkStatus> links();
 
+    /** Returns the peers that are connected now, including unregistered ones that have dialled this node. */
+    default List<NodeId> connected() {
+        return links().stream()
+                .filter(LinkStatus::connected)
+                .map(LinkStatus::peer)
+                .toList();
+    }
+
     /**
      * @param listener is called on an event loop whenever a connection to a peer is lost
      * @return an action that removes the listener

@@ -24,10 +24,17 @@ import org.slf4j.LoggerFactory;
  * acknowledged. So a node without data does not bootstrap until every other initial member has reported that it has no
  * data either, and each is identified by its incarnation, which is created with its data folder. A node that returns
  * with another incarnation is a new member, and replaces the old one through a membership change.
+ *
+ * <p>The only initial member has nobody to ask, but its cluster may have grown. The later members keep dialling it, so it
+ * waits a few seconds for them, and asks those that have connected.
  */
 final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long REQUEST_INTERVAL_MILLIS = 100;
+
+    /** Three times the default of the longest pause between two connection attempts. */
+    private static final int ROUNDS_FOR_LATER_MEMBERS = 30;
+
     private static final String JOINING = "joining";
     private static final String FOUNDERS = "founders";
 
@@ -169,7 +176,7 @@ final class ClusterBootstrap {
 
     /** Sends join requests to the nodes with data, until one of them can reach the leader. Blocks. */
     void requestJoin() {
-        for (Introduction host : queryAll().values()) {
+        for (Introduction host : query(peers()).values()) {
             if (!host.members().isEmpty() && requestJoin(host.self().node()) instanceof Outcome.Applied<?>) {
                 return;
             }
@@ -206,26 +213,41 @@ final class ClusterBootstrap {
         }
         boolean founder = !config.secondary()
                 && config.initial().stream().anyMatch(member -> member.node().equals(transport.self()));
+        int roundsToWait = isOnlyInitialMember() && !config.self().peer().isLoopback() ? ROUNDS_FOR_LATER_MEMBERS : 0;
         for (long round = 0; ; round++) {
-            Map<NodeId, Introduction> received = queryAll();
-            Optional<Verdict> verdict = founder ? check(received) : checkJoinRequest(received);
+            List<NodeId> peers = peers();
+            Map<NodeId, Introduction> received = query(peers);
+            Optional<Verdict> verdict = founder
+                    ? check(received, received.size() == peers.size() && round >= roundsToWait)
+                    : checkJoinRequest(received);
             if (verdict.isPresent()) {
                 return verdict.get();
             }
-            if (round % 50 == 0) {
+            if (round >= roundsToWait && round % 50 == 0) {
                 LOG.info("This node has no data yet; {} responded, waiting for the other members", received.keySet());
             }
             Thread.sleep(REQUEST_INTERVAL_MILLIS);
         }
     }
 
-    private Map<NodeId, Introduction> queryAll() {
+    private boolean isOnlyInitialMember() {
+        return !config.secondary()
+                && config.initial().stream().map(Member::node).toList().equals(List.of(transport.self()));
+    }
+
+    /** Returns the nodes that can tell whether the cluster exists. */
+    private List<NodeId> peers() {
+        return isOnlyInitialMember()
+                ? transport.connected()
+                : config.initial().stream()
+                        .map(Member::node)
+                        .filter(node -> !node.equals(transport.self()))
+                        .toList();
+    }
+
+    private Map<NodeId, Introduction> query(List<NodeId> peers) {
         Map<NodeId, CompletableFuture<Introduction>> requested = new HashMap<>();
-        for (Member member : config.initial()) {
-            if (!member.node().equals(transport.self())) {
-                requested.put(member.node(), request(member.node()));
-            }
-        }
+        peers.forEach(node -> requested.put(node, request(node)));
         Map<NodeId, Introduction> received = new HashMap<>();
         requested.forEach((node, response) -> {
             try {
@@ -237,18 +259,20 @@ final class ClusterBootstrap {
         return received;
     }
 
-    private Optional<Verdict> check(Map<NodeId, Introduction> received) {
+    private Optional<Verdict> check(Map<NodeId, Introduction> received, boolean allHaveResponded) {
         for (Introduction introduction : received.values()) {
             if (!introduction.members().isEmpty()) {
                 return Optional.of(check(introduction));
             }
         }
-        if (received.size() < config.initial().size() - 1) {
+        if (!allHaveResponded) {
             return Optional.empty();
         }
         List<Member> founders = new ArrayList<>();
         founders.add(config.self());
-        received.values().forEach(introduction -> founders.add(introduction.self()));
+        if (!isOnlyInitialMember()) {
+            received.values().forEach(introduction -> founders.add(introduction.self()));
+        }
         return Optional.of(new Verdict.Found(founders));
     }
 

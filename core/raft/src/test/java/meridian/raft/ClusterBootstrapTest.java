@@ -69,6 +69,34 @@ class ClusterBootstrapTest {
         assertThat(second.joins()).isTrue();
     }
 
+    /** The node's configuration lists only itself, as when a cluster begins with one node. */
+    private ClusterBootstrap startAlone(long incarnation) {
+        Member self = new Member(
+                new NodeId("n1"), incarnation, new Address("192.0.2.1", 1), "http://n1", "http://metrics-n1", false);
+        RaftConfig config = RaftConfig.of(folder.resolve("n1"), "test", self, List.of(self));
+        ClusterBootstrap bootstrap = new ClusterBootstrap(
+                switchboard.connect(self.node()), config, new Ledger(folder.resolve("ledger")), Machine.disk());
+        bootstrap.start();
+        return bootstrap;
+    }
+
+    @Test
+    void the_first_node_of_a_grown_cluster_rejoins_it_after_losing_its_data() throws Exception {
+        start(member("n2", 2)).belongsTo(members(2));
+
+        ClusterBootstrap first = startAlone(7);
+
+        assertThat(decide(first).get()).hasSize(3);
+        assertThat(first.joins()).isTrue();
+    }
+
+    @Test
+    void a_single_initial_member_bootstraps_without_a_node_that_waits_to_join() throws Exception {
+        start(member("n2", 2));
+
+        assertThat(decide(startAlone(1)).get()).extracting(Member::node).containsExactly(new NodeId("n1"));
+    }
+
     @Test
     void a_learner_has_joined() {
         Member self = member("n2", 2);

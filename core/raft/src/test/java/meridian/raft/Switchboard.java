@@ -140,6 +140,14 @@ final class Switchboard {
         public void forget(NodeId peer) {}
 
         @Override
+        public List<NodeId> connected() {
+            return lines.values().stream()
+                    .filter(other -> other != this && other.open && carries(other.node, node))
+                    .map(Line::self)
+                    .toList();
+        }
+
+        @Override
         public CompletableFuture<byte[]> call(NodeId peer, Service service, byte[] request, Duration timeout) {
             sent.computeIfAbsent(List.of(service, peer), key -> new AtomicInteger())
                     .incrementAndGet();
