@@ -43,6 +43,10 @@ final class Instance implements AutoCloseable {
 
     private static final Duration REPORT_TTL = Server.QUERY_TIMEOUT.plusSeconds(5);
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
+
+    /** A primary that shuts down pads its WAL segment to 16 MiB. The successor wins the election only if it has received all of that. */
+    private static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(15);
+
     private static final Duration REWIND_SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
     private static final int CRASHES_BEFORE_CLONE = 3;
 
@@ -403,7 +407,7 @@ final class Instance implements AutoCloseable {
             primary.prepareShutdown(SHUTDOWN_TIMEOUT);
             host.pools().pauseAll(database);
         }
-        stop(switchover ? SHUTDOWN_TIMEOUT : Duration.ZERO);
+        stop(switchover ? SWITCHOVER_TIMEOUT : Duration.ZERO);
     }
 
     private void join(Position position) {

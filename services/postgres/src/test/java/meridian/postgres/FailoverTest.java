@@ -125,6 +125,19 @@ class FailoverTest {
     }
 
     @Test
+    void a_switchover_waits_for_a_successor_that_receives_the_last_wal_slowly() {
+        String receiver = readOnly(standby, "SELECT pid FROM pg_stat_wal_receiver");
+        readOnly(
+                standby,
+                "COPY (SELECT WHERE false) TO PROGRAM 'kill -STOP %1$s; (sleep 9; kill -CONT %1$s) >/dev/null 2>&1 &'"
+                        .formatted(receiver));
+
+        commands.done("sql switchover shop --to n" + (standby + 1));
+
+        assertThat(shop.ready()).isEqualTo(standby);
+    }
+
+    @Test
     void a_pool_serves_more_clients_than_the_server_accepts_and_holds_them_through_a_switchover() throws SQLException {
         List<Connection> clients = IntStream.range(0, 210)
                 .mapToObj(each -> Databases.connect(shop.port(each % 3), "shop.pooler?prepareThreshold=0", "any", ""))

@@ -58,7 +58,10 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
 
     private static final Logger LOG = LoggerFactory.getLogger(Pool.class);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A child process has a low priority, so its start can take long on a busy machine. Another start would take as long. */
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
+
     private static final long MEMORY_BYTES_MAX = 256 << 20;
     private static final String USER = "pooled";
     private static final String LOOPBACK = "127.0.0.1";
@@ -231,8 +234,9 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
 
     Backends.Backend backend() {
         if (!listening) {
+            String error = supervisor.status().error();
             throw new PostgresException(
-                    "PgBouncer is not running: " + supervisor.status().error());
+                    error.isEmpty() ? "PgBouncer is starting" : "PgBouncer is not running: " + error);
         }
         return new Backends.Backend(address(), clients);
     }
