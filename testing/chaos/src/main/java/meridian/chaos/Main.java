@@ -90,7 +90,7 @@ public final class Main implements Callable<Integer> {
                     "All workloads but the canaries, in four phases at a lower request rate, and every fault at least once. --workload and --faults narrow it.")
     private boolean all;
 
-    @Option(names = "--record", description = "Add the run's tables to docs/reliability.md.")
+    @Option(names = "--record", description = "Add the result to docs/reliability.md.")
     private boolean record;
 
     private Main() {}
@@ -201,13 +201,10 @@ public final class Main implements Callable<Integer> {
     }
 
     private void writeDown(ChaosRun run, FaultMenu menu, long chosen) {
-        String title = "%d minutes of faults, %d nodes".formatted(minutes, nodes);
-        String leftOut = menu.leftOut().isEmpty() ? "nothing" : String.join("; ", menu.leftOut());
+        String leftOut = menu.leftOut().isEmpty() ? "" : "; left out: " + String.join("; ", menu.leftOut());
+        String what = "`%s`: %s%s".formatted(replay(chosen), run.summary().totals(), leftOut);
         Path page = RunLog.of(Product.installed().home())
-                .add(
-                        title,
-                        "Seed %d, left out: %s. %s"
-                                .formatted(chosen, leftOut, run.summary().markdown()));
+                .add(what, minutes, run.summary().violations());
         System.out.println("Recorded in " + page);
     }
 }

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Ticker;
 import meridian.testkit.Canary;
@@ -26,6 +25,8 @@ final class Campaign {
     private final PrintWriter out;
     private final Map<String, Tally> tallies = new LinkedHashMap<>();
     private long from;
+    private long seeds;
+    private Duration elapsed = Duration.ZERO;
 
     /**
      * @param scratch a folder for the data of the nodes
@@ -64,15 +65,16 @@ final class Campaign {
         out.println("Seeds from " + from + " on.");
         long begin = ticker.nanos();
         long word = begin;
-        for (long done = 0; done < plan.seeds && ticker.since(begin).compareTo(plan.time) < 0; done++) {
+        for (seeds = 0; seeds < plan.seeds && ticker.since(begin).compareTo(plan.time) < 0; seeds++) {
             for (Scenario scenario : scenarios) {
-                add(scenario, plan.from + done);
+                add(scenario, plan.from + seeds);
             }
             if (ticker.since(word).compareTo(WORD_EVERY) >= 0) {
                 word = ticker.nanos();
-                out.printf("%,d seeds done, %d violations%n", done + 1, violations());
+                out.printf("%,d seeds done, %d violations%n", seeds + 1, violations());
             }
         }
+        elapsed = ticker.since(begin);
         tables().forEach(table -> out.print("\n" + table.text()));
         out.flush();
         return violations() == 0;
@@ -93,10 +95,11 @@ final class Campaign {
         return tallies.values().stream().mapToLong(Tally::violations).sum();
     }
 
-    /** Appends the tables of the last run to the page of long runs. */
-    void record(RunLog logbook) {
-        String text = tables().map(Table::markdown).collect(Collectors.joining("\n"));
-        out.println("Recorded in " + logbook.add("simulation", "Seeds from " + from + " on.\n\n" + text));
+    /** Adds the last run to the table of long runs. */
+    void record(RunLog log) {
+        String what =
+                "simulation of %s: %,d seeds from %d on".formatted(String.join(", ", tallies.keySet()), seeds, from);
+        out.println("Recorded in " + log.add(what, elapsed.toMinutes(), violations()));
     }
 
     private Stream<Table> tables() {

@@ -90,7 +90,7 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--only", paramLabel = "NAME", description = "One scenario, or one of the injected bugs.")
     private @Nullable String only;
 
-    @Option(names = "--record", description = "Add the table of seeds to docs/reliability.md.")
+    @Option(names = "--record", description = "Add the result to docs/reliability.md.")
     private boolean record;
 
     @Option(names = "--canaries", description = "Check that injected bugs are detected instead.")

@@ -79,10 +79,10 @@ class CampaignTest {
         Campaign campaign = campaign();
         campaign.run(List.of(toy(2)), new Campaign.Plan(1, 3, FOREVER));
         Path page = folder.resolve("page.md");
+        Machine.disk().replace(page, "| date |\n|---|\n".getBytes(StandardCharsets.UTF_8));
         campaign.record(new RunLog(page, "abc1234", () -> 0, Machine.disk()));
         assertThat(new String(Machine.disk().read(page), StandardCharsets.UTF_8))
-                .contains("## 1970-01-01, simulation", "Commit abc1234. Seeds from 1 on.")
-                .contains("| toy | 3 | 2 | 14 | 4 | 1 |", "| bump | 2 |");
+                .endsWith("| 1970-01-01 | simulation of toy: 3 seeds from 1 on | 3 | abc1234 | **violations: 1** |\n");
     }
 
     @Test

@@ -11,7 +11,7 @@ import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.Machine;
 
-/** The page with the results of long runs, newest last. */
+/** The table of long runs, which is the first one on its page. The newest run comes first. */
 public final class RunLog {
     private static final Path PAGE = Path.of("docs", "reliability.md");
     private static final DateTimeFormatter DAY = DateTimeFormatter.ISO_LOCAL_DATE.withZone(ZoneOffset.UTC);
@@ -34,19 +34,21 @@ public final class RunLog {
         return new RunLog(home.resolve(PAGE), commit(home), Machine.clock(), Machine.disk());
     }
 
-    /** Appends a run's results. Returns the page. */
-    public Path add(String title, String text) {
-        String before = disk.exists(page) ? new String(disk.read(page), StandardCharsets.UTF_8) : "";
-        String entry = "\n## %s, %s\n\nCommit %s. %s\n"
-                .formatted(DAY.format(Instant.ofEpochMilli(clock.unixMillis())), title, commit, text.strip());
-        disk.replace(page, (before + entry).getBytes(StandardCharsets.UTF_8));
+    /** Adds a row for a run. Returns the page. */
+    public Path add(String what, long minutes, long violations) {
+        String day = DAY.format(Instant.ofEpochMilli(clock.unixMillis()));
+        String found = violations == 0 ? "nothing" : "**violations: " + violations + "**";
+        StringBuilder text = new StringBuilder(new String(disk.read(page), StandardCharsets.UTF_8));
+        int firstRow = text.indexOf("\n", text.indexOf("\n|---") + 1) + 1;
+        text.insert(firstRow, "| %s | %s | %d | %s | %s |\n".formatted(day, what, minutes, commit, found));
+        disk.replace(page, text.toString().getBytes(StandardCharsets.UTF_8));
         return page;
     }
 
     /** Marked if the working tree is dirty. */
     private static String commit(Path home) {
         try {
-            Process git = new ProcessBuilder("git", "describe", "--always", "--dirty")
+            Process git = new ProcessBuilder("git", "describe", "--always", "--dirty", "--exclude=*")
                     .directory(home.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

@@ -161,6 +161,7 @@ public final class SimulatedGroup {
         simulation.note(node + " starts");
         Replica replica = new Replica(this, node, host.open(node), seatOf(node));
         Position begin = replica.machine().applied();
+        simulation.note(node + " resumes from " + begin);
         Position least = kept.getOrDefault(node, Position.START);
         Invariant.check(begin.index() < log.committed(), "%s starts at %s, which was never committed", node, begin);
         Invariant.check(begin.index() >= least.index(), "%s begins at %s and had %s durable", node, begin, least);

@@ -16,25 +16,26 @@ class RunLogTest {
     private Path folder;
 
     @Test
-    void each_run_leaves_an_entry_behind_those_before_it() {
+    void each_run_becomes_the_first_row_of_the_first_table() {
         Path page = folder.resolve("docs/reliability.md");
-        Machine.disk().replace(page, "# Runs\n".getBytes(StandardCharsets.UTF_8));
-        RunLog logbook = new RunLog(page, "abc1234", () -> NEW_YEAR, Machine.disk());
+        Machine.disk()
+                .replace(page, "# Runs\n\n| date |\n|---|\n\n| other |\n|---|\n".getBytes(StandardCharsets.UTF_8));
+        RunLog log = new RunLog(page, "abc1234", () -> NEW_YEAR, Machine.disk());
 
-        logbook.add("an hour of faults", "| a | b |\n");
-        logbook.add("a thousand seeds", "All well.");
+        log.add("faults", 60, 0);
+        log.add("seeds", 5, 2);
 
         assertThat(new String(Machine.disk().read(page), StandardCharsets.UTF_8))
                 .isEqualTo("""
                         # Runs
 
-                        ## 2026-01-01, an hour of faults
+                        | date |
+                        |---|
+                        | 2026-01-01 | seeds | 5 | abc1234 | **violations: 2** |
+                        | 2026-01-01 | faults | 60 | abc1234 | nothing |
 
-                        Commit abc1234. | a | b |
-
-                        ## 2026-01-01, a thousand seeds
-
-                        Commit abc1234. All well.
+                        | other |
+                        |---|
                         """);
     }
 }

@@ -53,10 +53,12 @@ public final class Summary {
                 + tables().map(Table::text).collect(Collectors.joining("\n"));
     }
 
-    /** For the page of long runs. */
-    public String markdown() {
-        return "Rounds: %d, violations: **%d**.\n\n".formatted(rounds, violations())
-                + tables().map(Table::markdown).collect(Collectors.joining("\n"));
+    /** For the table of long runs. */
+    public String totals() {
+        long operations =
+                workloads.values().stream().mapToLong(Count::operations).sum();
+        long times = faults.values().stream().mapToLong(Suffered::times).sum();
+        return "%,d operations, %,d faults".formatted(operations, times);
     }
 
     private Stream<Table> tables() {

@@ -43,12 +43,10 @@ class SummaryTest {
     }
 
     @Test
-    void the_page_of_long_runs_gets_the_same_in_markdown() {
+    void the_table_of_long_runs_gets_the_totals() {
         happened("cut-pair", 250);
-        assertThat(summary.markdown()).contains("""
-                | fault | times | longest without a write, ms |
-                |---|---:|---:|
-                | cut-pair | 1 | 250 |
-                """);
+        happened("cut-pair", 100);
+        summary.add(Map.of("kv", new Count(1200, 3), "txn", new Count(34, 0)), List.of());
+        assertThat(summary.totals()).isEqualTo("1,234 operations, 2 faults");
     }
 }
