@@ -708,11 +708,6 @@
         <version>${log4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.kubernetes</groupId>
-        <artifactId>client-java-api</artifactId>
-        <version>27.0.1</version>
-      </dependency>
-      <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
         <version>${archunit.version}</version>

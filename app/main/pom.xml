@@ -159,12 +159,6 @@
           <artifactId>meridian-terminal</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Validates packaging/kubernetes. -->
-        <dependency>
-          <groupId>io.kubernetes</groupId>
-          <artifactId>client-java-api</artifactId>
-          <scope>test</scope>
-        </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
           <artifactId>archunit</artifactId>

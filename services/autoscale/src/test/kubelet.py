@@ -3,6 +3,7 @@ import base64
 import itertools
 import json
 import os
+import re
 import subprocess
 import sys
 import time
@@ -20,27 +21,46 @@ def api(path, method="GET", body=None):
     return json.load(urllib.request.urlopen(request, timeout=30))
 
 
-def start_node(pod, name, number):
+def variables(pod):
+    given = {each["name"]: each["value"] for each in pod["spec"]["containers"][0]["env"] if "value" in each}
+    return os.environ | given | {"POD_NAME": pod["metadata"]["name"]}
+
+
+def mount_secrets(pod, root):
+    for volume in pod["spec"]["volumes"]:
+        if "secret" in volume:
+            (root / volume["name"]).mkdir(parents=True, exist_ok=True)
+            for file, content in api("secrets/" + volume["secret"]["secretName"])["data"].items():
+                (root / volume["name"] / file).write_bytes(base64.b64decode(content))
+
+
+def start_job(pod):
+    root = Path(pod["metadata"]["uid"]).absolute()
+    mount_secrets(pod, root)
+    command = [word.replace("/etc/meridian", str(root)) for word in pod["spec"]["containers"][0]["command"]]
+    return subprocess.Popen(command, env=variables(pod))
+
+
+def start_node(pod, number):
     """Uses the pod's real configuration, secret and claim. Only the mount paths and the wildcard address are replaced."""
     volumes = {each["name"]: each for each in pod["spec"]["volumes"]}
     claim = api("persistentvolumeclaims/" + volumes["data"]["persistentVolumeClaim"]["claimName"])
     root = Path(claim["metadata"]["uid"]).absolute()
-    root.mkdir(exist_ok=True)
-    for file, content in api("secrets/" + volumes["certificates"]["secret"]["secretName"])["data"].items():
-        (root / file).write_bytes(base64.b64decode(content))
+    mount_secrets(pod, root)
     config = api("configmaps/" + volumes["configuration"]["configMap"]["name"])["data"]["meridian.yaml"]
-    for old, new in {"/etc/meridian/certificates": root, "/var/lib/meridian": root, "0.0.0.0": f"10.1.0.{number}"}.items():
+    for old, new in {"/var/lib/meridian": root, "0.0.0.0": f"10.1.0.{number}"}.items():
         config = config.replace(old, str(new))
-    (root / "meridian.yaml").write_text(config + f"metrics: {{listen: '127.0.0.1:{3000 + number}'}}\n")
-    return subprocess.Popen([sys.argv[1], "up", "--foreground", "--config", root / "meridian.yaml"],
-                            env=os.environ | {"POD_NAME": name, "POD_NAMESPACE": "default"})
+    (root / "meridian.yaml").write_text(config + f"\nmetrics: {{listen: '127.0.0.1:{3000 + number}'}}\n")
+    return subprocess.Popen([sys.argv[1], "up", "--foreground", "--config", root / "meridian.yaml"], env=variables(pod))
 
 
 def start(pod, name):
     """Returns the process, its address and its readiness probe."""
-    if name.startswith("meridian-"):
+    if "job-name" in pod["metadata"]["labels"]:
+        return start_job(pod), None, None
+    if re.fullmatch(r"meridian-\d", name):
         number = 10 + int(name.split("-")[1])
-        return start_node(pod, name, number), f"10.1.0.{number}", f"http://127.0.0.1:{3000 + number}/health"
+        return start_node(pod, number), f"10.1.0.{number}", f"http://127.0.0.1:{3000 + number}/health"
     address = f"10.1.0.{next(numbers)}"
     return subprocess.Popen([sys.executable, "-m", "http.server", "--bind", address, "8080"]), address, f"http://{address}:8080/"
 
@@ -57,6 +77,9 @@ def reconcile(pod):
         api(f"pods/{name}/binding", "POST", {"metadata": {"name": name}, "target": {"name": "machine"}})
     elif name not in running:
         running[name] = start(pod, name)
+    elif "job-name" in pod["metadata"]["labels"]:
+        if (code := running[name][0].poll()) is not None:
+            api(f"pods/{name}/status", "PATCH", {"status": {"phase": "Failed" if code else "Succeeded"}})
     elif pod["status"]["phase"] == "Pending":
         _, address, probe = running[name]
         urllib.request.urlopen(probe, timeout=3)

@@ -1,4 +1,4 @@
-# The Kubernetes driver, EndpointSlices, PromQL and our manifests. Sourced by `.ci/nightly kubernetes` in $SCRATCH, with an API server.
+# The Kubernetes driver, EndpointSlices, PromQL and the Helm chart. Sourced by `.ci/nightly kubernetes` in $SCRATCH, with an API server.
 PATH=$project:$PATH
 ip route add local 10.1.0.0/24 dev lo
 for i in {0..4}; do echo "10.1.0.1$i meridian-$i.meridian-peers.default.svc"; done >hosts
@@ -16,25 +16,33 @@ python3 "$project/services/autoscale/src/test/kubelet.py" "$project/meridian" >k
 helpers+=($!)
 
 echo "-- the StatefulSet grows and shrinks"
-meridian cert init --data new --nodes "$(echo meridian-{0..4} | tr ' ' ,)" --hosts "$(echo meridian-{0..4}.meridian-peers.default.svc | tr ' ' ,)"
-(cd new/certs && kubectl create secret generic meridian-certificates $(ls ./*-authority.crt meridian-?.* | sed 's/^/--from-file=/'))
-cp -r "$project/packaging/kubernetes" manifests
-echo 'components: [autoscale]' >>manifests/kustomization.yaml
 kubectl label namespace default pod-security.kubernetes.io/enforce=restricted
-kubectl apply --validate=strict --kustomize manifests
-kubectl rollout status statefulset meridian --timeout 3m
-login=(--cacert new/certs/nodes-authority.crt --cert new/certs/client-root.crt --key new/certs/client-root.key)
-first=(--endpoints meridian-0.meridian-peers.default.svc:2379 "${login[@]}")
-meridian kv put hello world "${first[@]}"
-for size in 5 3 4; do
-  timeout 600 manifests/resize $size "${first[@]}"
-  test "$(meridian member list "${first[@]}" | grep -c '^meridian-.* voter')" = $size
-  meridian kv get hello --endpoints "meridian-$((size - 1)).meridian-peers.default.svc:2379" "${login[@]}" | grep world
-done
+"$project/packaging/helm/package" "$(meridian --version | grep -oE '[0-9]+\.[0-9]+\.[0-9]+[^ ]*' | head -n 1)" .
+follow_here() { (cd "$project" && .ci/guide docs/guides/kubernetes.md "$1") | bash -ex; }
+login=(--cacert pki/certs/nodes-authority.crt --cert pki/certs/client-root.crt --key pki/certs/client-root.key)
+has_members() {
+  test "$(meridian member list --endpoints meridian-0.meridian-peers.default.svc:2379 "${login[@]}" | grep -c '^meridian-.* voter')" = "$1" &&
+    meridian kv get hello --endpoints "meridian-$(($1 - 1)).meridian-peers.default.svc:2379" "${login[@]}" | grep world
+}
+resize() { helm upgrade meridian meridian-*.tgz --reuse-values --set replicas="$1" --wait --timeout 10m; }
+follow_here 'Create the certificates'
+helm install meridian meridian-*.tgz --set replicas=4,autoscale=true --wait --timeout 5m
+meridian kv put hello world --endpoints meridian-0.meridian-peers.default.svc:2379 "${login[@]}"
+eventually has_members 4
+follow_here 'Add nodes'
+eventually has_members 5
+refused 'pre-upgrade hooks failed' resize 6 # It has no certificate.
+has_members 5
+follow_here 'Remove nodes'
+has_members 3
+refused 'data-meridian-3 has the data of a removed member' resize 4
+follow_here 'Delete the data of removed nodes'
+resize 4
+eventually has_members 4
 kubectl delete statefulset meridian --cascade=foreground
 kubectl label namespace default pod-security.kubernetes.io/enforce-
 
-echo "-- a deployment scales from zero, with the manifests' role"
+echo "-- a deployment scales from zero, with the chart's role"
 kubectl create token meridian >token
 kubectl create deployment shop --image shop --replicas 0
 kubectl expose deployment shop --port 80 --target-port 8080

@@ -1,13 +1,14 @@
+{{- if .Values.autoscale }}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: meridian
+  name: {{ .Release.Name }}
 ---
-# Add other resources with resourceNames: a target must not scale Meridian's own StatefulSet.
+# Grant other resources with resourceNames: a target must not scale Meridian's own StatefulSet.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: meridian-autoscale
+  name: {{ .Release.Name }}-autoscale
 rules:
   - {apiGroups: [apps], resources: [deployments], verbs: [get]}
   - {apiGroups: [apps], resources: [deployments/scale], verbs: [get, patch]}
@@ -16,7 +17,8 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: meridian-autoscale
-roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: meridian-autoscale}
+  name: {{ .Release.Name }}-autoscale
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ .Release.Name }}-autoscale}
 subjects:
-  - {kind: ServiceAccount, name: meridian}
+  - {kind: ServiceAccount, name: {{ .Release.Name }}}
+{{- end }}

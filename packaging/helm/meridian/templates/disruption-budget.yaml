@@ -2,8 +2,8 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: meridian
+  name: {{ .Release.Name }}
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: meridian}
+    matchLabels: {{ include "meridian.labels" . }}
