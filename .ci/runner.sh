@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run and .ci/soak, which source this file.
+# Runs the stages of .ci/run, which sources this file.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -1,0 +1,93 @@
+"""Measures what each node holds, and plots it."""
+import csv
+import os
+import re
+import signal
+import socket
+import subprocess
+from pathlib import Path
+
+from matplotlib import pyplot
+
+from cluster import NODES, data_of, pid_of, processes_of, shell
+
+FILE = Path("resources.csv")
+MIB = 1024 * 1024
+# The growth that each may show in one run. The engines in child processes fill their own heaps, so their memory is only plotted.
+TOLERANCES = {"heap after collection, MiB": 16, "native memory, MiB": 64, "threads": 12, "descriptors": 30, "disk use, MiB": 128,
+              "child processes": 5, "memory of child processes, MiB": None}
+
+
+def anonymous_memory(pid, outside=range(0)):
+    """Mapped files are left out, since the kernel can reclaim them."""
+    mappings = re.findall(r"^([0-9a-f]+)-.*?^Anonymous: +(\d+) kB", Path(f"/proc/{pid}/smaps").read_text(), re.M | re.S)
+    return sum(int(size) * 1024 for start, size in mappings if int(start, 16) not in outside)
+
+
+def jcmd(pid, command):
+    """Uses the JVM's attach protocol, since the tool itself would take many seconds to start on the busy machine."""
+    temporary = Path(f"/proc/{pid}/root/tmp")
+    address = temporary / f".java_pid{pid}"
+    if not address.exists():
+        (temporary / f".attach_pid{pid}").touch()
+        os.kill(pid, signal.SIGQUIT)
+        shell("timeout", "60", "sh", "-c", f"until [ -e {address} ]; do sleep 0.2; done")
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(60)
+        connection.connect(str(address))
+        connection.sendall(f"1\0jcmd\0{command}\0\0\0".encode())
+        return connection.makefile().read()
+
+
+def measure(node):
+    """Returns a value for each of TOLERANCES."""
+    pid = pid_of(node)
+    jcmd(pid, "GC.run")
+    heap = jcmd(pid, "GC.heap_info")
+    used, start, end = re.search(r"used (\d+)K \[(0x\w+), (0x\w+)\)", heap).groups()
+    # Files can disappear meanwhile, so its exit code does not count.
+    disk = subprocess.run(["du", "-sm", data_of(node)], capture_output=True, text=True).stdout.split()[0]
+    children = [each for each in processes_of(node) if each != pid]
+    return [int(used) // 1024, anonymous_memory(pid, range(int(start, 16), int(end, 16))) // MIB,
+            len(list(Path(f"/proc/{pid}/task").iterdir())), len(list(Path(f"/proc/{pid}/fd").iterdir())), int(disk),
+            len(children), sum(map(memory_of_child, children)) // MIB]
+
+
+def memory_of_child(pid):
+    try:
+        return anonymous_memory(pid)
+    except OSError:
+        return 0  # It has exited.
+
+
+def sample(run, minute):
+    """Appends a row for each node: the run, the minute in it, the node, its pid and its values."""
+    with FILE.open("a") as file:
+        csv.writer(file).writerows([run, f"{minute:.1f}", node, pid_of(node), *measure(node)] for node in NODES)
+
+
+def samples():
+    with FILE.open() as file:
+        return [(int(run), float(minute), node, pid, list(map(int, values))) for run, minute, node, pid, *values in csv.reader(file)]
+
+
+def plot(file):
+    """The runs follow each other, with a vertical line between them. Each process has a line of its own."""
+    starts, lines, end = {}, {}, 0
+    for run, minute, node, pid, values in samples():
+        end = starts.setdefault(run, end) + minute
+        lines.setdefault((run, node, pid), []).append((end, values))
+    pyplot.rcParams["svg.fonttype"] = "none"
+    figure, charts = pyplot.subplots(len(TOLERANCES), sharex=True, figsize=(9, 12), layout="constrained")
+    for index, (chart, title) in enumerate(zip(charts, TOLERANCES)):
+        labelled = {}
+        for (_, node, _), points in lines.items():
+            labelled[node], = chart.plot([minute for minute, _ in points], [values[index] for _, values in points],
+                                         marker=".", color=f"C{NODES.index(node)}")
+        for start in list(starts.values())[1:]:
+            chart.axvline(start, color="lightgrey", zorder=0)
+        chart.set_title(title, loc="left")
+        chart.set_ylim(0, chart.get_ylim()[1] * 1.1)
+    charts[-1].set_xlabel("minutes")
+    figure.legend(labelled.values(), labelled.keys(), loc="upper right", ncols=len(NODES), frameon=False)
+    figure.savefig(file)
