@@ -2,6 +2,7 @@ package meridian.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import picocli.CommandLine.Help;
@@ -9,8 +10,8 @@ import picocli.CommandLine.Help.Column;
 import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.IHelpSectionRenderer;
 
-/** Renders the command list of {@code meridian --help}, grouped by topic. */
-record CommandList(Map<HelpTopic, List<CommandEntry>> topics) implements IHelpSectionRenderer {
+/** Renders the command list of {@code meridian --help}, grouped by topic, and marks the commands of preview components. */
+record CommandList(Map<HelpTopic, List<CommandEntry>> topics, Set<String> previews) implements IHelpSectionRenderer {
     private static final int INDENT = 2;
     private static final int NAME_WIDTH = 14;
 
@@ -27,13 +28,15 @@ record CommandList(Map<HelpTopic, List<CommandEntry>> topics) implements IHelpSe
                 Help command = help.subcommands().get(entry.name());
                 if (command != null) {
                     String[] description = command.commandSpec().usageMessage().description();
-                    table.addRowValues(entry.name(), description.length == 0 ? "" : description[0]);
+                    String label = previews.contains(entry.name()) ? "(preview) " : "";
+                    table.addRowValues(entry.name(), label + (description.length == 0 ? "" : description[0]));
                 }
             }
             if (table.rowCount() > 0) {
                 text.append(help.createHeading("%n" + topic.heading() + ":%n")).append(table);
             }
         });
-        return text.toString();
+        return text.append("\nCommands without the label (preview) are stable.\n")
+                .toString();
     }
 }

@@ -3,9 +3,11 @@ package meridian.cli;
 import java.io.InputStream;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
@@ -41,6 +43,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  */
 final class Commands implements Installation.Context {
     private static final List<String> VERSION = List.of("--version");
+    private static final String PREVIEW = "This is a preview: a later release may change it incompatibly.";
 
     private final Installation installation;
     private final Screen screen;
@@ -51,6 +54,7 @@ final class Commands implements Installation.Context {
     private final List<String> arguments;
     private final List<String> words;
     private final Map<String, String> guesses = new HashMap<>();
+    private final Set<String> previews = new HashSet<>();
 
     /** @param arguments the command line; if empty, all commands are built */
     Commands(
@@ -82,13 +86,28 @@ final class Commands implements Installation.Context {
                             component.commands(),
                             (first, second) -> Stream.concat(first.stream(), second.stream())
                                     .toList());
+                    if (component.isPreview()) {
+                        component.commands().forEach(entry -> previews.add(entry.name()));
+                    }
                 }
                 root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
-                root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(topics));
+                root.getHelpSectionMap()
+                        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(topics, previews));
             }
             all(topics).forEach(entry -> entry.guesses().forEach(word -> guesses.put(word, entry.name())));
             add(root, 0, all(topics));
+            root.getSubcommands().values().stream()
+                    .distinct()
+                    .filter(command -> previews.contains(command.getCommandName()))
+                    .forEach(Commands::labelAsPreview);
         }
+    }
+
+    private static void labelAsPreview(CommandLine command) {
+        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        usage.description(Stream.concat(Stream.of(usage.description()), Stream.of(PREVIEW))
+                .toArray(String[]::new));
+        command.getSubcommands().values().stream().distinct().forEach(Commands::labelAsPreview);
     }
 
     /** Returns the top-level commands to suggest, by the words that users try. */

@@ -1,22 +1,16 @@
 package meridian.cli;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import meridian.cli.local.Installation;
 import meridian.command.BaseCommand;
 import meridian.node.ConfigGuide;
 import picocli.CommandLine.Command;
 
 @Command(
-        description = "Regenerates docs/guides/configuration.md from the definitions in the code.",
-        footer = {"", "Examples:", "  meridian config docs"})
+        description = "Prints the reference of all settings, in Markdown.",
+        footer = {"", "Examples:", "  meridian config docs | less"})
 final class ConfigDocsCommand extends BaseCommand implements Runnable {
-    private final Installation installation = Installation.of(context);
-
     @Override
     public void run() {
-        Path guide = installation.home().resolve("docs/guides/configuration.md");
-        disk.replace(guide, ConfigGuide.markdown(installation.components()).getBytes(StandardCharsets.UTF_8));
-        screen.print("Wrote " + guide + ".");
+        screen.print(ConfigGuide.markdown(Installation.of(context).components()).strip());
     }
 }

@@ -25,6 +25,11 @@ public interface Component<C> {
     /** Returns the description of its configuration section, for the guide. */
     String meaning();
 
+    /** Returns whether it is outside the compatibility promise. {@code docs/reference/stability.md} has the criteria. */
+    default boolean isPreview() {
+        return false;
+    }
+
     /** Reads its section. Defaults, checks, guide and schema come from this code. */
     C configure(Fields section);
 

@@ -34,7 +34,7 @@ public final class ConfigGuide {
     private static final String AFTER_EXAMPLE = """
             ```
 
-            For editors that know JSON schemas there is `./meridian config schema`. This page is made from the code by `./meridian config docs`; a test fails when it is out of date.
+            For editors that know JSON schemas there is `./meridian config schema`. This page is generated from the code; `./meridian config docs` prints it.
             """;
 
     /** A file that the guide shows and a test reads. */

@@ -28,6 +28,11 @@ public final class AutoscaleComponent implements Component<AutoscaleConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public AutoscaleConfig configure(Fields section) {
         return AutoscaleConfig.read(section);
     }

@@ -29,6 +29,11 @@ public final class DeployComponent implements Component<DeployConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public DeployConfig configure(Fields section) {
         return DeployConfig.read(section);
     }

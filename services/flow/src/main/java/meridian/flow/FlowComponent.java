@@ -32,6 +32,11 @@ public final class FlowComponent implements Component<FlowConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public FlowConfig configure(Fields section) {
         return FlowConfig.read(section);
     }

@@ -30,6 +30,11 @@ public final class QueryComponent implements Component<QueryConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public QueryConfig configure(Fields section) {
         return QueryConfig.read(section);
     }

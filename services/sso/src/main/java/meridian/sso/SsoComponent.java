@@ -22,6 +22,11 @@ public final class SsoComponent implements Component<SsoConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public SsoConfig configure(Fields section) {
         return SsoConfig.read(section);
     }

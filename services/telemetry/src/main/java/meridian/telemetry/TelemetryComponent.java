@@ -41,6 +41,11 @@ public final class TelemetryComponent implements Component<TelemetryConfig> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public TelemetryConfig configure(Fields section) {
         return TelemetryConfig.read(section);
     }

@@ -53,6 +53,11 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
     }
 
     @Override
+    public boolean isPreview() {
+        return true;
+    }
+
+    @Override
     public Config configure(Fields fields) {
         TimeConfig time = TimeConfig.read(fields);
         Optional<Path> keyFile = fields.value(
