@@ -1,4 +1,4 @@
-# Recording rules and alerts for Meridian. docs/guides/monitoring.md has a remedy for each alert.
+# Recording rules and alerts for Meridian. docs/reference/alerts.md lists the alerts.
 #
 # severity: critical - clients are harmed or the next fault harms them: now, also at night
 #           warning  - act today, or it will get worse

@@ -221,7 +221,7 @@ class SameAsRedisTest {
                 }
             }
         }
-        assertThat(Files.readAllLines(Path.of("..", "..", "docs", "guides", "cache.md")).stream()
+        assertThat(Files.readAllLines(Path.of("..", "..", "docs", "reference", "cache.md")).stream()
                         .filter(line -> line.startsWith("Not there: ")))
                 .containsExactly("Not there: " + String.join(" ", missing) + ".");
     }

@@ -12,14 +12,16 @@ import meridian.server.config.ConfigFile;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples in the guides are valid. */
+/** The examples in the guides and their references are valid. */
 class GuideTest {
     private static final Pattern EXAMPLE = Pattern.compile("(?ms)^```yaml\n(.*?)^```$");
 
     @ParameterizedTest
     @CsvSource({"edge.md, 10", "cdn.md, 4"})
     void every_example_is_a_configuration(String guide, int count) throws IOException {
-        List<String> examples = EXAMPLE.matcher(Files.readString(Path.of("../../docs/guides", guide)))
+        String text = Files.readString(Path.of("../../docs/guides", guide))
+                + Files.readString(Path.of("../../docs/reference", guide));
+        List<String> examples = EXAMPLE.matcher(text)
                 .results()
                 .map(found -> found.group(1))
                 .filter(example -> !isOfNode(example))

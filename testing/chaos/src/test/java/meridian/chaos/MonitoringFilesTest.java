@@ -41,7 +41,7 @@ class MonitoringFilesTest {
         files.forEach(
                 file -> assertThat(promtool("test", "rules", file.toString())).contains("SUCCESS"));
         String tests = files.stream().map(Folders::read).collect(Collectors.joining());
-        String guide = Folders.read(OPS.resolveSibling("docs").resolve("guides/monitoring.md"));
+        String guide = Folders.read(OPS.resolveSibling("docs").resolve("reference/alerts.md"));
         Folders.read(OPS.resolve("prometheus/meridian.rules.yaml"))
                 .lines()
                 .filter(line -> line.contains("- alert: "))
@@ -59,7 +59,7 @@ class MonitoringFilesTest {
         List<Path> dashboards = Folders.find(created, Files::isRegularFile);
         assertThat(dashboards)
                 .isNotEmpty()
-                .allSatisfy(dashboard -> assertThat(Folders.read(OPS.resolve(created.relativize(dashboard))))
+                .allSatisfy(dashboard -> assertThat(Folders.read(OPS.resolveSibling(created.relativize(dashboard))))
                         .isEqualTo(Folders.read(dashboard)));
     }
 

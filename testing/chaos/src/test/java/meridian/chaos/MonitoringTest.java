@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class MonitoringTest {
     private static final Path OPS = Product.installed().home().resolve("ops");
-    private static final Path GUIDE = Product.installed().home().resolve("docs/guides/monitoring.md");
+    private static final Path REFERENCE = Product.installed().home().resolve("docs/reference/metrics.md");
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     /** For how little it is filled, the alert comes soon. */
@@ -57,7 +57,7 @@ class MonitoringTest {
                 awaitData(prometheus, load);
                 assertThat(prometheus.names()).containsAll(metricsIn("prometheus/meridian.rules.yaml"));
                 cluster.nodes().forEach(node -> requireWellFormed(cluster, node));
-                guideKnows(cluster, load, setting.folder());
+                requireReference(cluster, load);
 
                 assertThat(prometheus.firing())
                         .noneMatch(alert -> alert.contains("NodeDown")
@@ -155,8 +155,8 @@ class MonitoringTest {
                 .isEmpty();
     }
 
-    /** The guide's table matches the metric descriptions of nodes and gateways. */
-    private static void guideKnows(ProcessCluster cluster, MonitoredLoad load, Path folder) {
+    /** The reference has the descriptions that nodes and gateways report. */
+    private static void requireReference(ProcessCluster cluster, MonitoredLoad load) {
         Map<String, String> reported = new TreeMap<>();
         Stream.concat(
                         cluster.nodes().stream()
@@ -166,14 +166,15 @@ class MonitoringTest {
                 .map(HELP::matcher)
                 .filter(Matcher::matches)
                 .forEach(line -> reported.put(line.group(1), line.group(2)));
-        List<String> table = reported.entrySet().stream()
-                .map(metric -> "| `" + metric.getKey() + "` | " + metric.getValue() + " |")
-                .toList();
-        Path found = folder.resolve("metrics.md");
-        Folders.write(found, String.join("\n", table) + "\n");
-        assertThat(Folders.read(GUIDE).lines().filter(line -> line.startsWith("| `") && line.contains("_")))
-                .as("the guide's table of metrics; as it should be it is in " + found)
-                .containsExactlyElementsOf(table);
+        String committed = Folders.read(REFERENCE);
+        StringBuilder page = new StringBuilder(committed.substring(0, committed.indexOf("\n| `") + 1));
+        reported.forEach((name, help) -> page.append("| `%s` | %s |\n".formatted(name, help)));
+        if (Boolean.getBoolean("meridian.update")) {
+            Folders.write(REFERENCE, page.toString());
+        }
+        assertThat(Folders.read(REFERENCE))
+                .as("run ./meridian test MonitoringTest -Dmeridian.update=true, and commit the result")
+                .isEqualTo(page.toString());
     }
 
     private static void awaitAlert(Prometheus prometheus, String alert) {

@@ -8,7 +8,7 @@ import meridian.edge.Gateway;
 
 /**
  * Runs the Autobahn suite against a WebSocket server behind the gateway, and prints what each case came to. It takes some
- * minutes and two large jars, so it runs on demand: {@code docs/guides/edge-conformance.md} says how.
+ * minutes and two large jars, so it runs on demand: {@code docs/explanation/edge-conformance.md} says how.
  */
 final class AutobahnRun {
     private AutobahnRun() {}
