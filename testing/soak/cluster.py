@@ -62,7 +62,9 @@ def send(pids, number):
 
 
 def await_health():
-    on("n1", "meridian status --wait 500")
+    status = on("n1", "meridian status --wait 500")
+    if not all(f"\n{node} " in status for node in NODES):
+        raise Failure(f"the status lacks a member: {status}")
 
 
 @contextmanager
