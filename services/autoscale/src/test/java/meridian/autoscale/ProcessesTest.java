@@ -154,8 +154,10 @@ class ProcessesTest {
 
     @Test
     void a_process_and_its_child_are_killed_if_they_ignore_sigterm() {
-        scale.apply("max: 1", shell("trap \"\" TERM; sleep 600 & wait", "health: none, stop-timeout: 100ms"));
+        String script = "trap \"\" TERM; sleep 600 & echo forked; wait";
+        scale.apply("max: 1", shell(script, "health: none, stop-timeout: 100ms"));
         scale.awaitSize(1, "steady");
+        commands.until("scale logs shop", " forked\n");
         ProcessHandle main =
                 ProcessHandle.of(scale.instances().getFirst().pid()).orElseThrow();
         ProcessHandle child = main.children().findFirst().orElseThrow();
