@@ -91,6 +91,13 @@ class ClusterBootstrapTest {
     }
 
     @Test
+    void the_first_node_waits_for_a_member_that_has_not_connected_yet() throws Exception {
+        switchboard.afterListingPeers(() -> start(member("n2", 2)).belongsTo(members(2)));
+
+        assertThat(decide(startAlone(7)).get()).hasSize(3);
+    }
+
+    @Test
     void a_single_initial_member_bootstraps_without_a_node_that_waits_to_join() throws Exception {
         start(member("n2", 2));
 

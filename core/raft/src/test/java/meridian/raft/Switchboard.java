@@ -39,6 +39,8 @@ final class Switchboard {
 
     private final Map<Service, Runnable> beforeServing = new ConcurrentHashMap<>();
 
+    private final Queue<Runnable> afterListing = new ConcurrentLinkedQueue<>();
+
     Transport connect(NodeId node) {
         Line line = new Line(node);
         lines.put(node, line);
@@ -79,6 +81,11 @@ final class Switchboard {
     /** Runs an action on the thread of the next node that starts, just before it serves this service. */
     void beforeServing(Service service, Runnable action) {
         beforeServing.put(service, action);
+    }
+
+    /** Runs an action on the thread of the next node that lists its connected peers, just after it has done so. */
+    void afterListingPeers(Runnable action) {
+        afterListing.add(action);
     }
 
     /** The number of calls held so far. */
@@ -141,10 +148,12 @@ final class Switchboard {
 
         @Override
         public List<NodeId> connected() {
-            return lines.values().stream()
+            List<NodeId> peers = lines.values().stream()
                     .filter(other -> other != this && other.open && carries(other.node, node))
                     .map(Line::self)
                     .toList();
+            Optional.ofNullable(afterListing.poll()).ifPresent(Runnable::run);
+            return peers;
         }
 
         @Override
