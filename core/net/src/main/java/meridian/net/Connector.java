@@ -121,6 +121,17 @@ final class Connector {
         }
     }
 
+    /** Closes the connection if this node would no longer accept the peer's hello. */
+    void closeIfRejected() {
+        Connection current = connection;
+        if (current != null) {
+            context.rejectionFor(current.peer()).ifPresent(reason -> {
+                current.close(reason);
+                lost(current, reason);
+            });
+        }
+    }
+
     /** Outbound traffic was dropped for a while: reconnects, as after a real partition. */
     void healed() {
         refuseHeld("the link was cut");
@@ -171,6 +182,8 @@ final class Connector {
         channel.pipeline().replace(handshake, Connection.class.getSimpleName(), established);
 
         LOG.info("Connected to {}", link.peer());
+        // This node may have got its cluster id during the handshake.
+        closeIfRejected();
         link.wake();
     }
 

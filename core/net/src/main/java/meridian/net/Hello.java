@@ -13,8 +13,9 @@ import meridian.net.Message.Kind;
  * @param incarnation a random number for each start of the node
  * @param latestDial the number of the node's latest attempt to connect to this peer. It increases while a node runs, so
  *     that an abandoned connection can be distinguished from its replacement
+ * @param clusterId see {@link Transport#setClusterId}
  */
-record Hello(String cluster, NodeId node, NodeId to, long incarnation, long latestDial) {
+record Hello(String cluster, NodeId node, NodeId to, long incarnation, long latestDial, long clusterId) {
     static final int VERSION = 1;
 
     /** "Meridian" in ASCII. Magic and version stay first in every version. */
@@ -29,6 +30,7 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
                 .text(to.name())
                 .u64(incarnation)
                 .u64(latestDial)
+                .u64(clusterId)
                 .toArray();
         return Message.handshake(Kind.HELLO, payload);
     }
@@ -45,14 +47,19 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
                         + VERSION + ": upgrade the older one");
             }
             return new Hello(
-                    reader.text(), new NodeId(reader.text()), new NodeId(reader.text()), reader.u64(), reader.u64());
+                    reader.text(),
+                    new NodeId(reader.text()),
+                    new NodeId(reader.text()),
+                    reader.u64(),
+                    reader.u64(),
+                    reader.hasMore() ? reader.u64() : Transport.NO_CLUSTER_ID);
         } catch (ByteReader.Malformed | IllegalArgumentException e) {
             throw new ProtocolViolation("its hello is malformed: " + e.getMessage());
         }
     }
 
     /** Why the given node must reject the sender of this hello. */
-    Optional<String> rejectionOf(NodeId self, String itsCluster) {
+    Optional<String> rejectionOf(NodeId self, String itsCluster, long itsClusterId) {
         if (!cluster.equals(itsCluster)) {
             return Optional.of("node " + node + " belongs to the cluster '" + cluster + "', node " + self + " to '"
                     + itsCluster + "'");
@@ -62,6 +69,12 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
         }
         if (!to.equals(self)) {
             return Optional.of("node " + node + " looks for " + to + " at the address of " + self);
+        }
+        if (clusterId != itsClusterId
+                && clusterId != Transport.NO_CLUSTER_ID
+                && itsClusterId != Transport.NO_CLUSTER_ID) {
+            return Optional.of("the data of node " + node + " and of node " + self + " belong to two clusters named '"
+                    + cluster + "': stop the wrong one, delete its data, and list the others in its cluster.members");
         }
         return Optional.empty();
     }

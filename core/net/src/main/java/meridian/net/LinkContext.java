@@ -18,6 +18,7 @@ import meridian.base.Ticker;
 record LinkContext(
         TransportConfig config,
         long incarnation,
+        AtomicLong clusterId,
         Ticker ticker,
         Randomness randomness,
         Services services,
@@ -40,12 +41,12 @@ record LinkContext(
 
     /** This node's hello to a peer. */
     Hello hello(NodeId to, long latestDial) {
-        return new Hello(config.cluster(), config.self(), to, incarnation, latestDial);
+        return new Hello(config.cluster(), config.self(), to, incarnation, latestDial, clusterId.get());
     }
 
     /** Why the sender of this hello cannot be a peer of this node. */
     Optional<String> rejectionFor(Hello hello) {
-        return hello.rejectionOf(config.self(), config.cluster());
+        return hello.rejectionOf(config.self(), config.cluster(), clusterId.get());
     }
 
     LinkShape shapeTowards(NodeId peer) {

@@ -42,6 +42,7 @@ public final class NettyTransport implements Transport {
         this.context = new LinkContext(
                 config,
                 randomness.nextLong(),
+                new AtomicLong(NO_CLUSTER_ID),
                 ticker,
                 randomness,
                 new Services(),
@@ -107,6 +108,12 @@ public final class NettyTransport implements Transport {
     @Override
     public Address address() {
         return address;
+    }
+
+    @Override
+    public void setClusterId(long id) {
+        context.clusterId().set(id);
+        peers.all().forEach(link -> link.run(link.connector()::closeIfRejected));
     }
 
     @Override

@@ -14,10 +14,18 @@ import meridian.base.NodeId;
  * any method, except that {@link #close()} must not be called on an event loop.
  */
 public interface Transport extends AutoCloseable {
+    long NO_CLUSTER_ID = 0;
+
     NodeId self();
 
     /** Returns the address on which this node listens, with the actual port if the configured one is 0. */
     Address address();
+
+    /**
+     * From now on rejects the peers that have another id, also those that are connected already. The id distinguishes
+     * clusters of the same name. A node without data has none yet, and connects to any of them.
+     */
+    default void setClusterId(long id) {}
 
     /** Registers the handler of a service. Until then its requests fail at the caller as not delivered. */
     void serve(Service service, Handler handler);

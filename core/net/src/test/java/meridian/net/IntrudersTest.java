@@ -73,7 +73,8 @@ class IntrudersTest {
     @Test
     void a_warning_is_logged_once_a_minute_per_cause_and_origin() {
         for (int round = 0; round < 5; round++) {
-            assertRefused(new Hello("other", new NodeId("c"), new NodeId("b"), 7, 1), "belongs to the cluster 'other'");
+            assertRefused(
+                    new Hello("other", new NodeId("c"), new NodeId("b"), 7, 1, 0), "belongs to the cluster 'other'");
         }
         assertThat(log.count("belongs to the cluster 'other'")).isEqualTo(1);
     }
@@ -81,8 +82,22 @@ class IntrudersTest {
     @Test
     void a_node_of_another_cluster_is_refused() {
         assertRefused(
-                new Hello("other", new NodeId("c"), new NodeId("b"), 7, 1),
+                new Hello("other", new NodeId("c"), new NodeId("b"), 7, 1, 0),
                 "node c belongs to the cluster 'other', node b to 'test'");
+    }
+
+    @Test
+    void a_node_is_disconnected_when_it_starts_another_cluster_of_the_same_name() {
+        a.setClusterId(1);
+        b.setClusterId(1);
+        NettyTransport c = nodes.start("c");
+        introduce(b, c);
+        assertThat(reply(c.call(b.self(), URGENT, bytes(1), LONG))).isEqualTo(bytes(1));
+
+        c.setClusterId(2);
+
+        await("it is refused", () -> log.count("belong to two clusters named 'test'") > 0);
+        assertThat(b.connected()).containsExactly(a.self());
     }
 
     @Test

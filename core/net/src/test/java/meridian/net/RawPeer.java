@@ -57,7 +57,7 @@ final class RawPeer implements AutoCloseable {
     }
 
     static Hello hello(String node, String to, long latestDial) {
-        return new Hello(Nodes.CLUSTER, new NodeId(node), new NodeId(to), 7, latestDial);
+        return new Hello(Nodes.CLUSTER, new NodeId(node), new NodeId(to), 7, latestDial, Transport.NO_CLUSTER_ID);
     }
 
     static Message request(Service service, long id, byte[] payload) {

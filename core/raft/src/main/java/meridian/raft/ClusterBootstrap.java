@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * with another incarnation is a new member, and replaces the old one through a membership change.
  *
  * <p>The only initial member has nobody to ask, but its cluster may have grown. The later members keep dialling it, so it
- * waits a few seconds for them, and asks those that have connected.
+ * waits a few seconds for them, and asks those that have connected. If none does, it starts a second cluster. The cluster
+ * id, which is derived from the initial members' incarnations, keeps the nodes of the two apart.
  */
 final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -37,11 +38,16 @@ final class ClusterBootstrap {
 
     private static final String JOINING = "joining";
     private static final String FOUNDERS = "founders";
+    private static final String CLUSTER_ID = "cluster-id";
 
     /** The action for a node without data. */
     private sealed interface Verdict {
         /** Start a log with these members, this node among them. */
-        record Found(List<Member> members) implements Verdict {}
+        record Found(List<Member> members, long clusterId) implements Verdict {
+            Found(List<Member> members) {
+                this(members, clusterIdOf(members));
+            }
+        }
 
         /** Start without a log and request to join the responding node's group. */
         record Join(Introduction host) implements Verdict {}
@@ -53,7 +59,7 @@ final class ClusterBootstrap {
      * @param members empty while it has no data
      * @param featureLevel the newest one that its version supports
      */
-    record Introduction(Member self, List<Member> members, int featureLevel) {}
+    record Introduction(Member self, List<Member> members, int featureLevel, long clusterId) {}
 
     private final Transport transport;
     private final RaftConfig config;
@@ -64,6 +70,7 @@ final class ClusterBootstrap {
     /** The initial members: the log records them only after the first election, and the node may stop before that. */
     private final Path founders;
 
+    private volatile long clusterId = Transport.NO_CLUSTER_ID;
     private volatile boolean joins;
     private volatile List<Member> members = List.of();
     /** There is a log, but its membership has not been read yet. */
@@ -84,11 +91,32 @@ final class ClusterBootstrap {
     }
 
     void start() {
+        Path saved = config.folder().resolve(CLUSTER_ID);
+        if (readsLog && disk.exists(saved)) {
+            clusterId = new ByteReader(disk.read(saved)).u64();
+            transport.setClusterId(clusterId);
+        }
         transport.serve(RaftServices.INTRODUCE, (from, request) -> introduction());
         for (Member member : config.initial()) {
             if (!member.node().equals(transport.self())) {
                 transport.meet(member.node(), member.peer());
             }
+        }
+    }
+
+    /** All initial members compute the same number, which is never {@link Transport#NO_CLUSTER_ID}. */
+    private static long clusterIdOf(List<Member> founders) {
+        return founders.stream().mapToLong(Member::incarnation).sum() << 1 | 1;
+    }
+
+    /** The system group identifies the cluster for all groups. */
+    private void adopt(long id) {
+        if (!config.secondary()) {
+            disk.replace(
+                    config.folder().resolve(CLUSTER_ID),
+                    new ByteWriter(Long.BYTES).u64(id).toArray());
+            clusterId = id;
+            transport.setClusterId(id);
         }
     }
 
@@ -126,7 +154,7 @@ final class ClusterBootstrap {
         ByteWriter out = new ByteWriter(256);
         config.self().write(out);
         Codec.members(out, members);
-        out.varint(machine.newestFeatureLevel());
+        out.varint(machine.newestFeatureLevel()).u64(clusterId);
         return CompletableFuture.completedFuture(out.toArray());
     }
 
@@ -135,7 +163,11 @@ final class ClusterBootstrap {
                 .call(node, RaftServices.INTRODUCE, new byte[0], config.requestTimeout())
                 .thenApply(reply -> {
                     ByteReader in = new ByteReader(reply);
-                    return new Introduction(Member.read(in), Codec.members(in), in.number());
+                    return new Introduction(
+                            Member.read(in),
+                            Codec.members(in),
+                            in.number(),
+                            in.hasMore() ? in.u64() : Transport.NO_CLUSTER_ID);
                 });
     }
 
@@ -148,16 +180,18 @@ final class ClusterBootstrap {
      */
     List<Member> decide() throws InterruptedException {
         return switch (verdict()) {
-            case Verdict.Found(List<Member> all) -> {
+            case Verdict.Found(List<Member> all, long id) -> {
                 LOG.info(
                         "Starting a new Raft group with {}",
                         all.stream().map(Member::node).toList());
+                adopt(id);
                 disk.replace(founders, encode(all));
                 belongsTo(all);
                 yield all;
             }
             case Verdict.Join(Introduction host) -> {
                 LOG.info("The cluster is already running; joining it");
+                adopt(host.clusterId());
                 yield beginToJoin(host.members());
             }
         };
@@ -279,7 +313,7 @@ final class ClusterBootstrap {
     /** Another node has data: checks whether it knows this incarnation. */
     private Verdict check(Introduction known) {
         return known.members().stream().anyMatch(config.self()::isSameAs)
-                ? new Verdict.Found(known.members())
+                ? new Verdict.Found(known.members(), known.clusterId())
                 : new Verdict.Join(known);
     }
 
