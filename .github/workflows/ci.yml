@@ -62,6 +62,8 @@ jobs:
       - if: matrix.command != 'run'
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/${{ matrix.command }}
+        env:
+          RELEASE: ${{ inputs.release || '' }}
       - if: inputs.release && matrix.command == 'run'
         uses: actions/upload-artifact@v4
         with:

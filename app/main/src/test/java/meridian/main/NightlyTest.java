@@ -100,6 +100,14 @@ class NightlyTest {
     }
 
     @Test
+    void after_a_late_fix_the_passes_since_a_named_commit_count() throws IOException {
+        succeeds(".ci/nightly; echo >store/src/main/code; git commit -qam fix; .ci/nightly new");
+
+        assertThat(succeeds(".ci/nightly --status HEAD~").output).containsPattern("recent .* outdated");
+        assertThat(fails(".ci/nightly --status HEAD").output).contains("2 of 3 stages");
+    }
+
+    @Test
     void a_pass_with_uncommitted_changes_does_not_count() throws IOException {
         succeeds("echo >store/src/main/code; .ci/nightly; git checkout store");
         assertThat(fails(".ci/nightly --status").output).contains("3 of 3 stages");
