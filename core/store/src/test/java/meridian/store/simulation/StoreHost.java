@@ -16,7 +16,11 @@ import meridian.testkit.Host;
 
 /** Runs the store's state machines on real folders. A crash leaves the files as they are at that moment. */
 final class StoreHost implements Host {
-    private static final StorageConfig CONFIG = new StorageConfig(1 << 20, 1 << 20, 64 << 10, 1);
+    /**
+     * No run fills this write buffer. RocksDB would flush a full one on its own threads, so the position from which a crashed node
+     * resumes would not be determined by the seed.
+     */
+    private static final StorageConfig CONFIG = new StorageConfig(64 << 20, 1 << 20, 64 << 10, 1);
 
     private final Path root;
     private final BiConsumer<NodeId, StoreMachine> opened;
