@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
@@ -68,11 +69,12 @@ final class ShardClients {
         return Scenario.Traffic.of(lists);
     }
 
-    CompletableFuture<Boolean> act(Store store) {
+    /** @param inOneShard whether the store's node currently routes a range to a single shard */
+    CompletableFuture<Boolean> act(Store store, Predicate<KeyRange> inOneShard) {
         return switch (randomness.nextInt(10)) {
             case 0 -> readLists(store, KeyRange.prefix(Bytes.utf8("list/")));
             case 1, 2 -> readLists(store, single(randomness.pick(ALL_LISTS)));
-            case 3, 4, 5 -> transfer(store);
+            case 3, 4, 5 -> transfer(store, inOneShard);
             default -> append(store);
         };
     }
@@ -185,11 +187,15 @@ final class ShardClients {
         });
     }
 
-    private CompletableFuture<Boolean> transfer(Store store) {
+    private CompletableFuture<Boolean> transfer(Store store, Predicate<KeyRange> inOneShard) {
         RangeQuery all = RangeQuery.of(KeyRange.prefix(Bytes.utf8("account/")));
         long acknowledged = lastTransfer;
-        return read(store, randomness.pick(List.of(all, all.asSerializable(), all.at(acknowledged))), seen -> {
-            Invariant.check(seen.revision >= acknowledged, "a snapshot lacks revision %d", acknowledged);
+        RangeQuery query = randomness.pick(List.of(all, all.asSerializable(), all.at(acknowledged)));
+        boolean beganInOneShard = inOneShard.test(all.range());
+        return read(store, query, seen -> {
+            // Across shards a serializable read asks their leaders. Within one shard any replica may answer it.
+            boolean mayBeStale = query.serializable() && (beganInOneShard || inOneShard.test(all.range()));
+            Invariant.check(mayBeStale || seen.revision >= acknowledged, "a snapshot lacks revision %d", acknowledged);
             Map<String, Long> balances = new TreeMap<>();
             seen.keys.forEach(pair -> balances.put(
                     pair.key().toUtf8(), Long.parseLong(pair.value().toUtf8())));

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -85,7 +86,7 @@ final class ShardsRun implements Scenario.Run {
                 .toList();
         world.faults(LOSSY);
         for (int client = 0; client < CLIENTS; client++) {
-            repeat(Duration.ofMillis(150), node -> clients.act(store(node)));
+            repeat(Duration.ofMillis(150), node -> clients.act(store(node), inOneShard(node)));
         }
         repeat(Duration.ofSeconds(3), this::operate);
         for (int fault = 0; fault < FAULTS; fault++) {
@@ -140,6 +141,15 @@ final class ShardsRun implements Scenario.Run {
 
     private Store store(NodeId node) {
         return world.served(node, ShardClients.SHARDED).orElseThrow().store().as(Caller.ANONYMOUS);
+    }
+
+    private Predicate<KeyRange> inOneShard(NodeId node) {
+        SimulatedNode router = world.node(node).orElseThrow();
+        return range -> {
+            Catalogue known = router.context.first().catalogue();
+            return known.groupsOf(known.space(ShardClients.SHARDED).orElseThrow()).stream()
+                    .anyMatch(group -> range.intersect(group.range()).equals(range));
+        };
     }
 
     /** On any node. An action that takes long continues beside the next one. */

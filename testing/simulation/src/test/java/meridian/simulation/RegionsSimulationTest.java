@@ -47,6 +47,12 @@ class RegionsSimulationTest {
                 .contains("shard split", "replicas merged", "replica moved", "replica retired");
     }
 
+    @Test
+    @Tag("long")
+    void a_serializable_read_may_be_stale_once_its_shards_have_merged() {
+        trial(SpacesScenarios.SHARDS).run(1160267703587707763L);
+    }
+
     private Trial trial(Scenario scenario) {
         return new Trial(scenario, folder, Path.of("target", "simulation"));
     }
