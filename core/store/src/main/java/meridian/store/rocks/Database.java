@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.base.Disk;
 import meridian.base.Encryption;
 import meridian.base.Invariant;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -47,6 +49,7 @@ public final class Database {
             .setCanceled(false);
     private final AtomicInteger holders = new AtomicInteger(1);
     private final Runnable whenClosed;
+    private @Nullable ManifestChecksum seal;
 
     private Database(
             Path folder,
@@ -195,6 +198,22 @@ public final class Database {
             rocks.flush(options, families);
         } catch (RocksDBException e) {
             throw failure("flushing", e);
+        }
+    }
+
+    /** Records the {@link ManifestChecksum}. Only one thread at a time may call this. */
+    public void seal(Disk disk) {
+        seal = ManifestChecksum.write(disk, folder, rocks, seal);
+    }
+
+    /** Merges a bounded number of {@link SmallFiles}. */
+    public void mergeSmallFiles() {
+        try {
+            for (ColumnFamilyHandle family : families) {
+                SmallFiles.merge(rocks, family);
+            }
+        } catch (RocksDBException e) {
+            throw failure("merging", e);
         }
     }
 

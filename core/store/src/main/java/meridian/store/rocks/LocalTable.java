@@ -25,20 +25,23 @@ import org.rocksdb.WriteOptions;
 public final class LocalTable implements AutoCloseable {
     private final RocksSettings settings;
     private final RocksDB rocks;
-    private final ManifestChecksum seal;
+    private final Disk disk;
+    private final Path folder;
     private final WriteOptions synced;
     private final Encryption encryption;
+    private ManifestChecksum seal;
 
     /** @throws DamagedData if it is missing or may have lost data */
     public LocalTable(Path folder, StorageConfig config, Disk disk) {
         ManifestChecksum.check(disk, folder);
+        this.disk = disk;
+        this.folder = folder;
         settings = new RocksSettings(config);
         encryption = config.encryption();
         rocks = open(folder, settings);
         synced = new WriteOptions().setSync(true);
         try {
-            seal = new ManifestChecksum(disk, folder);
-            seal.write();
+            seal = ManifestChecksum.write(disk, folder, rocks, null);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -128,10 +131,11 @@ public final class LocalTable implements AutoCloseable {
     }
 
     /** Flushes the log into immutable files, where corruption cannot be mistaken for a torn write. */
-    public void seal() {
+    public synchronized void seal() {
         try (FlushOptions options = new FlushOptions()) {
             rocks.flush(options);
-            seal.write();
+            SmallFiles.merge(rocks, rocks.getDefaultColumnFamily());
+            seal = ManifestChecksum.write(disk, folder, rocks, seal);
         } catch (RocksDBException e) {
             throw Database.failure("flushing", e);
         }

@@ -8,6 +8,9 @@ import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 /**
  * Checksum of RocksDB's manifest, the list of its files. RocksDB treats a corrupt length in the manifest as its end and
@@ -102,9 +105,26 @@ public final class ManifestChecksum {
                 writer.u64(checksum(content, content.length)).toArray());
     }
 
-    /** True if RocksDB has switched to another manifest. */
-    public boolean isOutdated() {
-        return !new ManifestChecksum(disk, folder).name().equals(name());
+    /**
+     * Seals the manifest of an open database, which may start another manifest at any time.
+     *
+     * @param previous the result of the previous call. Its checksum is continued, so that damage since then is not sealed
+     */
+    static ManifestChecksum write(Disk disk, Path folder, RocksDB rocks, @Nullable ManifestChecksum previous) {
+        try {
+            rocks.disableFileDeletions();
+            try {
+                ManifestChecksum current = new ManifestChecksum(disk, folder);
+                ManifestChecksum sealed =
+                        previous != null && previous.name().equals(current.name()) ? previous : current;
+                sealed.write();
+                return sealed;
+            } finally {
+                rocks.enableFileDeletions();
+            }
+        } catch (RocksDBException e) {
+            throw Database.failure("sealing", e);
+        }
     }
 
     private void extend(long end) {

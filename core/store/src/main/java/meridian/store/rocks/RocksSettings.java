@@ -45,8 +45,9 @@ final class RocksSettings implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(Math.min(config.writeBufferBytes(), BUFFER_BYTES_MAX))
                 .setMaxBackgroundJobs(config.backgroundJobs())
-                // The seal covers a manifest from its beginning, so the manifest must not be rotated at run time.
-                .setMaxManifestFileSize(Long.MAX_VALUE)
+                // Each flush extends the manifest, and each snapshot copies it. RocksDB raises this limit if there are
+                // many files.
+                .setMaxManifestFileSize(MEGABYTE / 4)
                 // One thread writes the batches, so concurrent writes would only add overhead.
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)

@@ -26,7 +26,6 @@ final class Durability {
     /** It is held during disk I/O, and from the first to the last step of an entry. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    private ManifestChecksum checksum;
     private volatile Position durable = Position.START;
 
     /** The checkpoint from before the entry that is being written in steps. It remains set if that entry fails. */
@@ -36,12 +35,11 @@ final class Durability {
         this.disk = disk;
         this.folders = folders;
         this.database = database;
-        this.checksum = new ManifestChecksum(disk, database.folder());
     }
 
     /** Records the position of a state that was just opened or created. */
     void opened(Position position) {
-        checksum.write();
+        database.seal(disk);
         durable = position;
     }
 
@@ -53,6 +51,7 @@ final class Durability {
     void persist(Supplier<Position> applied) {
         lock.lock();
         try {
+            database.mergeSmallFiles();
             Position position = applied.get();
             flush();
             durable = position;
@@ -63,10 +62,7 @@ final class Durability {
 
     private void flush() {
         database.flush();
-        if (checksum.isOutdated()) {
-            checksum = new ManifestChecksum(disk, database.folder());
-        }
-        checksum.write();
+        database.seal(disk);
     }
 
     /** Links the files into a folder that must not exist yet. Waits for an entry that is being written in steps. */
