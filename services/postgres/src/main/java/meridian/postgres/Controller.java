@@ -42,6 +42,7 @@ final class Controller {
     private final Cluster cluster;
     private final Ticker ticker;
     private final Map<String, Timers> timers = new HashMap<>();
+    private final Map<String, FailbackDelay> failbacks = new HashMap<>();
 
     /** The last logged reason for each database, so that a wait is logged once. */
     private final Map<String, String> reasons = new HashMap<>();
@@ -90,6 +91,7 @@ final class Controller {
         Map<String, Map<String, InstanceStatus>> survey = host.peers().survey(databases);
         List<String> ids = databases.stream().map(Database::id).toList();
         timers.keySet().retainAll(ids);
+        failbacks.keySet().retainAll(ids);
         reasons.keySet().retainAll(ids);
         return databases.stream()
                 .map(database -> coordinate(database, survey.getOrDefault(database.id(), Map.of())))
@@ -110,11 +112,17 @@ final class Controller {
         Map<String, Report> reports = new TreeMap<>();
         statuses.forEach((node, status) -> reports.put(node, status.report()));
         Topology before = database.topology();
+        FailbackDelay failback = failbacks.computeIfAbsent(database.id(), _ -> new FailbackDelay());
+        Set<Coordinator.Timeout> expired =
+                expired(database, reports, failback.of(host.config().failbackAfter()));
         Coordinator.Decision decision = new Coordinator(
                         before, database.spec().home(), database.spec().survival(), database.nodes(), reports)
-                .next(expired(database, reports));
+                .next(expired);
         explain(database, decision.reason());
         Topology after = decision.topology();
+        if (expired.contains(Coordinator.Timeout.FAILBACK) && before.successor().isEmpty()) {
+            failback.elapsed(!after.successor().isEmpty());
+        }
         if (!after.equals(before) && host.catalog().replace(database, database.with(after))) {
             LOG.info(
                     "Database {} has epoch {}, primary {} and a quorum of {} in {}{}",
@@ -134,7 +142,7 @@ final class Controller {
         }
     }
 
-    private Set<Coordinator.Timeout> expired(Database database, Map<String, Report> reports) {
+    private Set<Coordinator.Timeout> expired(Database database, Map<String, Report> reports, Duration failbackDelay) {
         Topology topology = database.topology();
         Optional<Report> primary = topology.primary().map(replica -> reports.get(replica.node()));
         Set<String> standbys = Set.copyOf(primary.map(Report::caughtUp).orElse(List.of()));
@@ -156,7 +164,7 @@ final class Controller {
                         .isEmpty()) {
             expired.add(Coordinator.Timeout.PRIMARY);
         }
-        if (now - current.standbysChanged > host.config().failbackAfter().toNanos()) {
+        if (now - current.standbysChanged > failbackDelay.toNanos()) {
             expired.add(Coordinator.Timeout.FAILBACK);
         }
         return expired;

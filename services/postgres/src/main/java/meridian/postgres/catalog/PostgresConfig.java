@@ -73,7 +73,7 @@ public record PostgresConfig(
                         "failback-after",
                         Kinds.PERIOD,
                         "1m",
-                        "The primary returns to its home region when a standby there has kept up for this long."),
+                        "The primary returns to its home region when a standby there has kept up for this long. The time doubles, up to six times, while it does not stay there."),
                 fields.value(
                         "replace-after",
                         Kinds.PERIOD,
