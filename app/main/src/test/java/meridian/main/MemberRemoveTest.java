@@ -1,5 +1,6 @@
 package meridian.main;
 
+import static meridian.testkit.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -33,5 +34,24 @@ class MemberRemoveTest {
                 assertThat(commands.done("kv get k --space " + space)).contains("v");
             }
         }
+    }
+
+    @Test
+    void the_other_nodes_stop_dialling_a_removed_member() {
+        try (TestCluster cluster =
+                TestCluster.ofSize(3).with(ClusterCommands.REQUIRED).start()) {
+            cluster.remove(2, () -> new ClusterCommands(cluster).done("member remove n3"));
+            // Its configuration still lists the member.
+            cluster.restart(1);
+
+            await(List.of("n2"), () -> peersOf(cluster, 0));
+            await(List.of("n1"), () -> peersOf(cluster, 1));
+        }
+    }
+
+    private static List<String> peersOf(TestCluster cluster, int node) {
+        return cluster.node(node).links().links().stream()
+                .map(link -> link.peer().name())
+                .toList();
     }
 }

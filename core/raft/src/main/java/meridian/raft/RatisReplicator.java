@@ -81,6 +81,7 @@ public final class RatisReplicator implements Replicator {
     private final Runnable removeDisconnectListener;
     private final OnDemandTimer readExpiry;
     private final Membership membership;
+    private final FormerMembers formerMembers;
     private final CommandBatcher batcher;
     private final RetryLoop retries;
     private final SharedRound<Long> barriers;
@@ -133,6 +134,7 @@ public final class RatisReplicator implements Replicator {
         this.config = config;
         this.timer = Executors.newSingleThreadScheduledExecutor(config.threads("raft-timer"));
         this.transport = transport;
+        this.formerMembers = new FormerMembers(transport);
         this.machine = machine;
         this.clock = clock;
         this.ticker = ticker;
@@ -220,6 +222,10 @@ public final class RatisReplicator implements Replicator {
             rpc.updateDemotion();
         }
         leaveIfRemoved();
+        // Without a leader the membership may be outdated.
+        if (!config.secondary() && !bootstrap.joins() && leader.leader().isPresent()) {
+            formerMembers.check(membership.members());
+        }
     }
 
     private void every(Duration period, Runnable task) {
