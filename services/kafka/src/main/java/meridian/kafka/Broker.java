@@ -89,6 +89,7 @@ final class Broker implements AutoCloseable {
      * @param messagesIn from clients; this and the next two count since the broker started
      * @param delayed whether it has a replica of a topic for delayed messages
      * @param internalReplicas the lowest replication factor of an internal topic
+     * @param voters of the controller quorum, as far as this broker knows
      * @param missingTopics see {@link MissingTopics}
      */
     record Load(
@@ -104,8 +105,10 @@ final class Broker implements AutoCloseable {
             boolean delayed,
             int internalReplicas,
             long offline,
+            int voters,
             List<String> missingTopics) {
-        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0, List.of());
+        static final Load UNKNOWN =
+                new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0, 0, List.of());
     }
 
     /** Creates the servers as Kafka's own main class does, which does not expose them. */
@@ -271,7 +274,15 @@ final class Broker implements AutoCloseable {
                 delayed,
                 internalReplicas(),
                 offlinePartitions(),
+                voters(),
                 missingTopics.recent());
+    }
+
+    private int voters() {
+        var metrics = broker.metrics();
+        return ((Number) metrics.metric(metrics.metricName("number-of-voters", "raft-metrics"))
+                        .metricValue())
+                .intValue();
     }
 
     /** Counts the partitions of the whole cluster that have no leader. */

@@ -26,7 +26,7 @@ record BrokerMap(String id, String secret, boolean founded, SortedMap<String, En
     private static final int CONTROLLERS_MIN = 3;
 
     /**
-     * @param id Kafka's node id, never reused
+     * @param id Kafka's node id
      * @param directory the directory id, by which the quorum detects that a voter has lost its state
      * @param address for other brokers; the next port is the controller's
      * @param started whether a broker has ever run with this directory; if so, an empty one means data loss
@@ -65,8 +65,7 @@ record BrokerMap(String id, String secret, boolean founded, SortedMap<String, En
         Entry own = brokers.get(node);
         if (own == null) {
             int id = brokers.values().stream().mapToInt(Entry::id).max().orElse(0) + 1;
-            boolean controller =
-                    brokers.values().stream().filter(Entry::controller).count() < CONTROLLERS_MAX;
+            boolean controller = controllerCount() < CONTROLLERS_MAX;
             return with(node, new Entry(id, directory, address, !founded, controller, false));
         }
         if (succeedsController(node)) {
@@ -83,7 +82,7 @@ record BrokerMap(String id, String secret, boolean founded, SortedMap<String, En
 
     /** When controllers have left and fewer than three remain, the oldest other broker becomes one, by a restart. */
     boolean succeedsController(String node) {
-        return brokers.values().stream().filter(Entry::controller).count() < CONTROLLERS_MIN
+        return controllerCount() < CONTROLLERS_MIN
                 && brokers.values().stream()
                         .filter(entry -> !entry.controller)
                         .min(Comparator.comparingInt(Entry::id))
@@ -125,6 +124,10 @@ record BrokerMap(String id, String secret, boolean founded, SortedMap<String, En
 
     int replicationFactor() {
         return Math.min(ReplicationFactor.MAX, brokers.size());
+    }
+
+    long controllerCount() {
+        return brokers.values().stream().filter(Entry::controller).count();
     }
 
     /** Returns the controllers' bootstrap addresses. */

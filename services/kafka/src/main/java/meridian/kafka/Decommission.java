@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ import meridian.cluster.Site;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.Topics;
+import meridian.net.Transport;
 import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
@@ -48,6 +50,7 @@ final class Decommission {
     static final int MOVES_MAX = 20;
 
     private final Cluster cluster;
+    private final Transport links;
     private final Ticker ticker;
     private final BrokerRegistry registry;
     private final Map<String, Object> connection;
@@ -57,13 +60,19 @@ final class Decommission {
     /** @param connection settings for a superuser client */
     Decommission(NodeContext node, Map<String, Object> connection) {
         this.cluster = node.cluster();
+        this.links = node.links();
         this.ticker = node.environment().ticker();
         this.registry = new BrokerRegistry(node.state());
         this.connection = connection;
     }
 
-    /** Runs one step of the leader's job. */
-    void run() throws InterruptedException, ExecutionException {
+    /**
+     * Runs one step of the leader's job. A controller adds itself to the quorum for as long as it runs, so a former member is
+     * unregistered only after it has disconnected. One that was merely cut off may still return, and is then removed again.
+     *
+     * @param voters the recent size of the quorum
+     */
+    void run(int voters) throws InterruptedException, ExecutionException {
         Set<String> members = names(_ -> true);
         Set<String> draining = names(ClusterMember::draining);
         BrokerMap brokers = registry.read().orElseThrow();
@@ -79,6 +88,13 @@ final class Decommission {
                                     > 0);
             if (gone || draining.contains(node)) {
                 empty(brokers, node, gone);
+            }
+        }
+        if (voters > brokers.controllerCount()) {
+            try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+                removeVoters(
+                        lease.admin(),
+                        id -> !registry.read().orElseThrow().names().containsKey(id));
             }
         }
     }
@@ -109,11 +125,7 @@ final class Decommission {
     }
 
     void requireRemovable(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
-        if (brokers.of(node).controller()
-                && brokers.brokers().values().stream()
-                                .filter(BrokerMap.Entry::controller)
-                                .count()
-                        <= 2) {
+        if (brokers.of(node).controller() && brokers.controllerCount() <= 2) {
             throw new Refusal("Kafka's controllers would have no majority without " + node + ". Add a member first.");
         }
         requireHeirsInResidencies(brokers, node);
@@ -181,7 +193,7 @@ final class Decommission {
             if (there.values().stream()
                     .anyMatch(each -> !gone || each.replicas().size() > 1)) {
                 move(admin, brokers, id, there.keySet(), gone);
-            } else if (gone) {
+            } else if (gone && !links.connected().contains(new NodeId(node))) {
                 forget(admin, id);
                 registry.change(map -> map.without(node));
                 drained.remove(node);
@@ -272,13 +284,21 @@ final class Decommission {
         }
     }
 
-    private static void forget(Admin admin, int broker) throws InterruptedException, ExecutionException {
+    private static void removeVoters(Admin admin, IntPredicate unwanted)
+            throws InterruptedException, ExecutionException {
         for (QuorumInfo.ReplicaState voter :
                 admin.describeMetadataQuorum().quorumInfo().get().voters()) {
-            if (voter.replicaId() == broker) {
-                admin.removeRaftVoter(broker, voter.replicaDirectoryId()).all().get();
+            if (unwanted.test(voter.replicaId())) {
+                admin.removeRaftVoter(voter.replicaId(), voter.replicaDirectoryId())
+                        .all()
+                        .get();
+                LOG.info("Removed Kafka controller {} from the quorum", voter.replicaId());
             }
         }
+    }
+
+    private static void forget(Admin admin, int broker) throws InterruptedException, ExecutionException {
+        removeVoters(admin, id -> id == broker);
         try {
             admin.unregisterBroker(broker).all().get();
         } catch (ExecutionException e) {

@@ -314,21 +314,29 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 BrokerSettings.client(brokers, place.id(), node.settings().peerTls()),
                 feeds,
                 brokers.of(place.id()),
+                Uuid.fromString(folderProperty("directory.id")),
                 config);
         broker = running;
         return running;
     }
 
     private boolean isFormatted(BrokerMap brokers) {
-        Path formatted = folder.resolve(FORMATTED);
-        if (!node.environment().disk().exists(formatted)) {
+        if (!node.environment().disk().exists(folder.resolve(FORMATTED))) {
             return false;
         }
-        if (!new String(node.environment().disk().read(formatted), StandardCharsets.ISO_8859_1)
-                .contains(brokers.id())) {
+        if (!folderProperty("cluster.id").equals(brokers.id())) {
             throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
         }
         return true;
+    }
+
+    private String folderProperty(String name) {
+        return new String(node.environment().disk().read(folder.resolve(FORMATTED)), StandardCharsets.ISO_8859_1)
+                .lines()
+                .filter(line -> line.startsWith(name + "="))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst()
+                .orElse("");
     }
 
     @Override
@@ -389,7 +397,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         .isPresent();
         ComponentStatus status = new ComponentStatus(
                 now.underReplicated() == 0 && now.offline() == 0 && down.isEmpty() && !lacksReplicas
-                        ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
+                        ? isQuorumChanging(now) ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " under-replicated"
@@ -409,11 +417,12 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         "Restart the node, so that new topics are spread over regions and zones."));
     }
 
-    private boolean isQuorumChanging() {
+    private boolean isQuorumChanging(Broker.Load now) {
         Set<NodeId> members = node.cluster().nodes(_ -> true);
         return running().filter(RunningBroker::isJoining).isPresent()
                 || Optional.ofNullable(known)
                         .filter(map -> map.succeedsController(place.id())
+                                || now.voters() > map.controllerCount()
                                 || !map.brokers().keySet().stream()
                                         .map(NodeId::new)
                                         .allMatch(members::contains))

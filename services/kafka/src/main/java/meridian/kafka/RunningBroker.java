@@ -13,6 +13,7 @@ import meridian.raft.Role;
 import meridian.server.PipeRpc;
 import meridian.server.Supervisor;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Uuid;
 
 /** A running broker, and the jobs that the node runs beside it. */
 final class RunningBroker implements Supervisor.Instance {
@@ -38,13 +39,17 @@ final class RunningBroker implements Supervisor.Instance {
     private Feeds.Wanted feeds = Feeds.Wanted.NONE;
     private int sentFactor;
 
-    /** @param client settings for a superuser client of this broker */
+    /**
+     * @param client settings for a superuser client of this broker
+     * @param directory the id of its folder. A node that was wiped keeps its broker id, but that of its old folder has the vote at first
+     */
     RunningBroker(
             BrokerProcess process,
             NodeContext node,
             Map<String, Object> client,
             FeedRegistry registry,
             BrokerMap.Entry self,
+            Uuid directory,
             KafkaComponentConfig config) {
         this.joining = self.controller();
         this.process = process;
@@ -54,7 +59,7 @@ final class RunningBroker implements Supervisor.Instance {
         Rebalance rebalance = new Rebalance(node, client, decommission, config.rebalanceRate());
         this.replication = new ReplicationFactor(
                 node, client, decommission, config.settings().keySet());
-        quorumCheck.complete(node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())));
+        quorumCheck.complete(node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(directory)));
         this.jobs = List.of(
                 node.jobs().every("configure", POLL_INTERVAL, () -> {
                     updateReplicationFactor();
@@ -64,7 +69,7 @@ final class RunningBroker implements Supervisor.Instance {
                 quorumCheck.join(),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
                 node.jobs().onLeader("reassign", POLL_INTERVAL, _ -> {
-                    decommission.run();
+                    decommission.run(load.voters());
                     if (replication.run(load)) {
                         rebalance.run();
                     }
@@ -105,11 +110,11 @@ final class RunningBroker implements Supervisor.Instance {
         }
     }
 
-    private void checkQuorum(int id) throws InterruptedException, ExecutionException {
+    private void checkQuorum(Uuid directory) throws InterruptedException, ExecutionException {
         if (joining) {
             try (AdminLease lease = new AdminLease(Admin.create(client))) {
                 joining = lease.admin().describeMetadataQuorum().quorumInfo().get().voters().stream()
-                        .noneMatch(voter -> voter.replicaId() == id);
+                        .noneMatch(voter -> voter.replicaDirectoryId().equals(directory));
             }
         } else {
             quorumCheck.join().setInterval(Jobs.UNTIL_TRIGGERED);
