@@ -1,8 +1,11 @@
+import os
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
 
 from checks import SLOTS, Ledger, growth, key_of, value_of
+from cluster import is_running
 
 SIZE = 1000
 
@@ -66,3 +69,13 @@ class GrowthTest(unittest.TestCase):
         self.assertFalse(self.grows(lambda minute: 10 * min(minute, 20)))
         self.assertFalse(self.grows(lambda minute: 100 * (minute > 60)))
         self.assertFalse(self.grows(lambda minute: minute * (minute % 10 == 0)))
+
+
+class ProcessTest(unittest.TestCase):
+    def test_it_runs_throughout_its_start_and_until_it_exits(self):
+        with subprocess.Popen(["env"] * 200 + ["cat"], stdin=subprocess.PIPE) as process:
+            self.assertTrue(all(is_running(process.pid) for _ in range(5000)))
+            process.stdin.close()
+            os.waitid(os.P_PID, process.pid, os.WEXITED | os.WNOWAIT)
+            self.assertFalse(is_running(process.pid))
+        self.assertFalse(is_running(process.pid))

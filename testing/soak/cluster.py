@@ -48,11 +48,18 @@ def processes_of(node):
     return found
 
 
+def is_running(pid):
+    """The command line cannot tell that, since it is empty for a moment in each `exec`."""
+    with suppress(OSError):
+        return "\nState:\tZ" not in Path(f"/proc/{pid}/status").read_text()
+    return False
+
+
 def pid_of(node):
     """Returns None unless the node runs."""
     with suppress(OSError):
         pid = int(Path(f"/proc/{Path(node, 'pid').read_text().strip()}/root/run/meridian.pid").read_text())
-        return pid if Path(f"/proc/{pid}/cmdline").read_text() else None
+        return pid if is_running(pid) else None
 
 
 def send(pids, number):
