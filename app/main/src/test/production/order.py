@@ -109,7 +109,7 @@ def telemetry():
     logs = {"resourceLogs": [{"scopeLogs": [{"logRecords": [{"body": {"stringValue": ORDER}}]}]}]}
     urlopen(Request(f"{environ['OTEL_EXPORTER_OTLP_ENDPOINT']}/v1/logs", json.dumps(logs).encode(), headers), context=TLS)
     for _ in range(60):
-        orders = run(LAUNCHER, "app", "logs", "shop", "unknown_service", "--since", "1d", "--cacert", CA, *IDENTITY)[2::3]
+        orders = run(LAUNCHER, "app", "logs", "shop", "unknown_service", "--since", "3650d", "--cacert", CA, *IDENTITY)[2::3]
         if ORDER in orders:
             break
         time.sleep(2)
