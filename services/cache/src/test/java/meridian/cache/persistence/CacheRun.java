@@ -53,6 +53,8 @@ final class CacheRun implements Scenario.Run {
         simulation.runUntilQuiet();
 
         NODES.forEach(five::losePower);
+        // A message that is still in flight could otherwise delete the copy that is about to be nominated.
+        five.run(Integer.MAX_VALUE);
         Node newest = five.nodes.values().stream()
                 .reduce((one, other) -> one.shard.position().isAfter(other.shard.position()) ? one : other)
                 .orElseThrow();

@@ -41,6 +41,11 @@ class PersistentShardTest {
     }
 
     @Test
+    void a_run_may_end_while_a_former_replica_is_being_told_to_delete_its_copy() {
+        trial(CacheScenarios.CACHE).run(8_723_140_158_667_295_915L);
+    }
+
+    @Test
     @Tag("long")
     void many_random_faults_lose_no_acknowledged_write() {
         Seeds.of(100).forEach(trial(CacheScenarios.CACHE)::run);
