@@ -2,6 +2,8 @@ package meridian.store.rocks;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -27,6 +29,9 @@ final class RocksSettings implements AutoCloseable {
     private static final double BLOOM_BITS_PER_KEY = 10;
     private static final int LEVEL0_FILES = 8;
     private static final long BUFFER_BYTES_MAX = 64 * MEGABYTE;
+
+    /** RocksDB stops looking for a deleted file's blocks in the cache when fewer than 5% of the lookups find one. */
+    private static final int UNCACHE_AGGRESSIVENESS = 300;
 
     private final SharedMemory memory;
     private final Cache cache;
@@ -84,7 +89,7 @@ final class RocksSettings implements AutoCloseable {
     }
 
     private ColumnFamilyOptions family(ColumnFamily family, StorageConfig config) {
-        ColumnFamilyOptions options = new ColumnFamilyOptions()
+        ColumnFamilyOptions options = uncachingDeletedFiles()
                 .setTableFormatConfig(
                         switch (family) {
                             case LATEST -> pointTable();
@@ -108,6 +113,14 @@ final class RocksSettings implements AutoCloseable {
             options.setMemtablePrefixBloomSizeRatio(0.02).setMemtableWholeKeyFiltering(true);
         }
         return options;
+    }
+
+    /** By default, the blocks of deleted files stay in the cache until it is full, however little data there is. */
+    private static ColumnFamilyOptions uncachingDeletedFiles() {
+        // The Java API has no setter for this option.
+        Properties properties = new Properties();
+        properties.setProperty("uncache_aggressiveness", String.valueOf(UNCACHE_AGGRESSIVENESS));
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties));
     }
 
     private BlockBasedTableConfig table() {

@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.store.MachineFixture;
+import meridian.testkit.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.Cache;
 
-/** A replica is flushed thousands of times a day, however little is written. Its files must not grow with that number. */
+/** A replica is flushed thousands of times a day, however little is written. Its files and memory must not grow with that number. */
 class ManyFlushesTest {
     /** The manifest records the first and the last key of each file. */
     private static final String LONG_KEY = "k".repeat(2000);
@@ -63,6 +65,28 @@ class ManyFlushesTest {
         }
 
         assertManifestIsSmallAndSealed();
+    }
+
+    @Test
+    void the_block_cache_drops_the_blocks_of_deleted_files() {
+        StorageConfig config = MachineFixture.SMALL.sharing();
+        Bytes key = Bytes.utf8("key");
+        LocalTable.create(folder, config, Machine.disk());
+        try (LocalTable table = new LocalTable(folder, config, Machine.disk())) {
+            for (int round = 0; round < 60; round++) {
+                table.write(List.of(), Map.of(key, Bytes.wrap(new byte[40_000])));
+                table.seal();
+                assertThat(table.get(key)).isPresent();
+            }
+
+            // About eight files remain, each with one block.
+            Cache cache = config.memory().holdCache();
+            try {
+                Await.await("a cache without the merged files", cache::getUsage, bytes -> bytes < 800_000);
+            } finally {
+                config.memory().releaseCache();
+            }
+        }
     }
 
     @Test
