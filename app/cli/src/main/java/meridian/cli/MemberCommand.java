@@ -121,8 +121,7 @@ final class MemberCommand {
     private static Member find(List<Member> members, String node) {
         return members.stream()
                 .filter(member -> member.getName().equals(node)
-                        || (member.getName().isEmpty()
-                                && member.getPeerURLsList().contains("http://" + node)))
+                        || (member.getName().isEmpty() && MemberChanges.isAt(member, node)))
                 .findFirst()
                 .orElseThrow(() -> new Failure("There is no member '" + node + "', only "
                         + members.stream().map(Member::getName).toList() + "."));

@@ -93,7 +93,8 @@ class JoinTest {
         assertThat(file).content().contains("region: \"us\"", "zone: \"us-1\"").doesNotContain(MASTER_KEY);
 
         try (TestCluster joined = TestCluster.open(machine, ClusterCommands.REQUIRED)) {
-            operator.until("member list", "n2 .* voter .*https://127.0.0.2:" + port);
+            operator.until(
+                    "member list", "n2 .* voter +https://127.0.0.2:%d +https://127.0.0.2:%d".formatted(port + 1, port));
             String root = " --cacert %1$s/nodes-authority.crt --cert %1$s/client-root.crt --key %1$s/client-root.key"
                     .formatted(home.resolve("data/certs"));
             assertThat(operator.done("kv get greeting --endpoints 127.0.0.2:" + port + root))

@@ -72,6 +72,7 @@ public final class EtcdServer implements AutoCloseable {
     private final BooleanSupplier requiresLogin;
     private final BlockingThreads blocking;
     private final String cluster;
+    private final boolean peerTls;
     private final AuditTrail audit;
     private final Optional<Residencies> residencies;
     private final UnsentResponses unsent;
@@ -109,6 +110,7 @@ public final class EtcdServer implements AutoCloseable {
         this.sockets = sockets;
         this.blocking = new BlockingThreads(config.limits());
         this.cluster = cluster;
+        this.peerTls = node.flatMap(each -> each.settings().peerTls()).isPresent();
         this.audit = audit;
         this.residencies = node.map(NodeContext::residencies);
         this.tracer = node.flatMap(each -> each.services().find(Tracer.class));
@@ -215,7 +217,8 @@ public final class EtcdServer implements AutoCloseable {
         // Clients switch to the advertised member addresses, and must stay in their space there.
         services.add(new ClusterService(
                         new Identity(cluster, first.store),
-                        port - config.port().listen().port())
+                        port - config.port().listen().port(),
+                        peerTls)
                 .definition(first.interceptor));
         first.services.forEach(service -> services.add(router.routed(service, space.name)));
         RequestObserver calls = tracer.<RequestObserver>map(each -> new TracedCalls(

@@ -50,7 +50,7 @@ public final class Operator implements AutoCloseable {
                 .setIsLearner(true)
                 .build();
         Predicate<List<Member>> added =
-                members -> members.stream().anyMatch(it -> it.getPeerURLsList().contains(url));
+                members -> members.stream().anyMatch(it -> it.getPeerURLs(0).endsWith("//" + place.peer()));
         until(
                 url + " is added",
                 () -> {

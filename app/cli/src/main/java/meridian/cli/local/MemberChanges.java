@@ -24,9 +24,11 @@ public record MemberChanges(ClusterConnection cluster, Screen screen) {
     }
 
     public Optional<Member> at(String peer) {
-        return list().stream()
-                .filter(member -> member.getPeerURLsList().stream().anyMatch(url -> url.endsWith("//" + peer)))
-                .findFirst();
+        return list().stream().filter(member -> isAt(member, peer)).findFirst();
+    }
+
+    public static boolean isAt(Member member, String peer) {
+        return member.getPeerURLsList().stream().anyMatch(url -> url.endsWith("//" + peer));
     }
 
     public void add(String peer, boolean learner) {

@@ -30,8 +30,9 @@ import meridian.store.Store;
  * etcd's Cluster service: membership.
  *
  * @param portShift the offset of this port from the default space's port
+ * @param peerTls whether the nodes use TLS among each other; either all do, or none
  */
-public record ClusterService(Identity identity, int portShift) {
+public record ClusterService(Identity identity, int portShift, boolean peerTls) {
     private static final Status NO_UPDATE = Status.UNIMPLEMENTED.withDescription(
             "meridian: a member's addresses cannot be changed: remove the member and add it with the new ones");
 
@@ -48,7 +49,7 @@ public record ClusterService(Identity identity, int portShift) {
     private CompletableFuture<MemberListResponse> list(CallContext context, MemberListRequest request) {
         return CompletableFuture.completedFuture(MemberListResponse.newBuilder()
                 .setHeader(identity.header())
-                .addAllMembers(Members.translate(members(context)).stream()
+                .addAllMembers(Members.translate(members(context), peerTls).stream()
                         .map(this::shifted)
                         .toList())
                 .build());
@@ -62,7 +63,7 @@ public record ClusterService(Identity identity, int portShift) {
                 .thenApply(outcome -> MemberAddResponse.newBuilder()
                         .setHeader(identity.header())
                         .addAllMembers(changed(outcome))
-                        .setMember(Members.translate(added))
+                        .setMember(Members.translate(added, peerTls))
                         .build());
     }
 
@@ -115,7 +116,7 @@ public record ClusterService(Identity identity, int portShift) {
         return context.store().status().members();
     }
 
-    private static List<io.etcd.jetcd.api.Member> changed(Reply<Store.Members> outcome) {
-        return Members.translate(EtcdErrors.done(outcome).value());
+    private List<io.etcd.jetcd.api.Member> changed(Reply<Store.Members> outcome) {
+        return Members.translate(EtcdErrors.done(outcome).value(), peerTls);
     }
 }

@@ -16,30 +16,30 @@ import meridian.store.Store;
 public final class Members {
     private Members() {}
 
-    static List<io.etcd.jetcd.api.Member> translate(Store.Members members) {
+    static List<io.etcd.jetcd.api.Member> translate(Store.Members members, boolean peerTls) {
         List<io.etcd.jetcd.api.Member> translated = new ArrayList<>();
-        members.started().forEach(member -> translated.add(translate(member)));
-        members.unstarted().forEach(member -> translated.add(translate(member)));
+        members.started().forEach(member -> translated.add(translate(member, peerTls)));
+        members.unstarted().forEach(member -> translated.add(translate(member, peerTls)));
         return translated;
     }
 
-    static io.etcd.jetcd.api.Member translate(Member member) {
-        io.etcd.jetcd.api.Member.Builder translated =
-                builder(member.peer(), member.learner()).setName(member.node().name());
+    static io.etcd.jetcd.api.Member translate(Member member, boolean peerTls) {
+        io.etcd.jetcd.api.Member.Builder translated = builder(member.peer(), member.learner(), peerTls)
+                .setName(member.node().name());
         if (!member.client().isEmpty()) {
             translated.addClientURLs(member.client());
         }
         return translated.build();
     }
 
-    static io.etcd.jetcd.api.Member translate(UnstartedMember member) {
-        return builder(member.peer(), member.learner()).build();
+    static io.etcd.jetcd.api.Member translate(UnstartedMember member, boolean peerTls) {
+        return builder(member.peer(), member.learner(), peerTls).build();
     }
 
-    private static io.etcd.jetcd.api.Member.Builder builder(Address peer, boolean learner) {
+    private static io.etcd.jetcd.api.Member.Builder builder(Address peer, boolean learner, boolean peerTls) {
         return io.etcd.jetcd.api.Member.newBuilder()
                 .setID(Identity.number(peer))
-                .addPeerURLs("http://" + peer)
+                .addPeerURLs((peerTls ? "https://" : "http://") + peer)
                 .setIsLearner(learner);
     }
 

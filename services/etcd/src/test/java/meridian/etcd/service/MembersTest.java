@@ -56,17 +56,18 @@ class MembersTest {
     @Test
     void a_member_keeps_its_id_when_it_starts() {
         UnstartedMember before = new UnstartedMember(N1.peer(), true);
-        assertThat(Members.translate(before).getID())
-                .isEqualTo(Members.translate(N1).getID());
-        assertThat(Members.translate(before).getName()).isEmpty();
+        assertThat(Members.translate(before, false).getID())
+                .isEqualTo(Members.translate(N1, false).getID());
+        assertThat(Members.translate(before, false).getName()).isEmpty();
     }
 
     @Test
     void a_member_is_reported_with_its_addresses() {
-        io.etcd.jetcd.api.Member reported = Members.translate(N1);
+        io.etcd.jetcd.api.Member reported = Members.translate(N1, false);
         assertThat(reported.getName()).isEqualTo("n1");
         assertThat(reported.getPeerURLsList()).containsExactly("http://127.0.0.1:4001");
         assertThat(reported.getClientURLsList()).containsExactly(N1.client());
         assertThat(reported.getID()).isEqualTo(Identity.number(N1.peer()));
+        assertThat(Members.translate(N1, true).getPeerURLsList()).containsExactly("https://127.0.0.1:4001");
     }
 }
