@@ -14,7 +14,9 @@ from cluster import NODES, data_of, pid_of, processes_of, shell
 FILE = Path("resources.csv")
 MIB = 1024 * 1024
 # The growth that each may show in one run. The engines in child processes fill their own heaps, so their memory is only plotted.
-TOLERANCES = {"heap after collection, MiB": 16, "native memory, MiB": 64, "threads": 12, "descriptors": 30, "disk use, MiB": 128,
+# A new replica of PostgreSQL starts without WAL, and then collects up to `wal_keep_size` of it.
+TOLERANCES = {"heap after collection, MiB": 16, "native memory, MiB": 64, "threads": 12, "descriptors": 30,
+              "disk use without PostgreSQL's WAL, MiB": 128, "PostgreSQL's WAL, MiB": 256,
               "child processes": 5, "memory of child processes, MiB": None}
 
 
@@ -39,17 +41,21 @@ def jcmd(pid, command):
         return connection.makefile().read()
 
 
+def disk_use(folder, *options):
+    """Returns MiB. Files can disappear meanwhile, so the exit code of du does not count."""
+    return int(subprocess.run(["du", "-sm", *options, folder], capture_output=True, text=True).stdout.partition("\t")[0] or 0)
+
+
 def measure(node):
     """Returns a value for each of TOLERANCES."""
     pid = pid_of(node)
     jcmd(pid, "GC.run")
     heap = jcmd(pid, "GC.heap_info")
     used, start, end = re.search(r"used (\d+)K \[(0x\w+), (0x\w+)\)", heap).groups()
-    # Files can disappear meanwhile, so its exit code does not count.
-    disk = subprocess.run(["du", "-sm", data_of(node)], capture_output=True, text=True).stdout.split()[0]
     children = [each for each in processes_of(node) if each != pid]
     return [int(used) // 1024, anonymous_memory(pid, range(int(start, 16), int(end, 16))) // MIB,
-            len(list(Path(f"/proc/{pid}/task").iterdir())), len(list(Path(f"/proc/{pid}/fd").iterdir())), int(disk),
+            len(list(Path(f"/proc/{pid}/task").iterdir())), len(list(Path(f"/proc/{pid}/fd").iterdir())),
+            disk_use(data_of(node), "--exclude=pg_wal"), sum(map(disk_use, data_of(node).glob("postgres/*/data/pg_wal"))),
             len(children), sum(map(memory_of_child, children)) // MIB]
 
 
@@ -78,7 +84,7 @@ def plot(file):
         end = starts.setdefault(run, end) + minute
         lines.setdefault((run, node, pid), []).append((end, values))
     pyplot.rcParams["svg.fonttype"] = "none"
-    figure, charts = pyplot.subplots(len(TOLERANCES), sharex=True, figsize=(9, 12), layout="constrained")
+    figure, charts = pyplot.subplots(len(TOLERANCES), sharex=True, figsize=(9, 14), layout="constrained")
     for index, (chart, title) in enumerate(zip(charts, TOLERANCES)):
         labelled = {}
         for (_, node, _), points in lines.items():
