@@ -62,6 +62,13 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-store</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
           <scope>test</scope>

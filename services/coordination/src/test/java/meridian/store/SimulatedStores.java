@@ -13,14 +13,11 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import meridian.access.AccessConfig;
 import meridian.base.KeyRange;
-import meridian.base.Machine;
 import meridian.base.NodeId;
-import meridian.raft.StateMachine;
-import meridian.store.rocks.StorageConfig;
+import meridian.store.simulation.StoreHost;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 import meridian.testkit.Faults;
-import meridian.testkit.Host;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedGroup;
 import meridian.testkit.SimulatedReplicator;
@@ -32,7 +29,6 @@ import meridian.testkit.Simulation;
  */
 public final class SimulatedStores implements AutoCloseable {
     private static final int NODES = 3;
-    private static final StorageConfig SMALL = new StorageConfig(1 << 20, 1 << 20, 1 << 20, 1);
     private static final Duration FAULT_EVERY = Duration.ofMillis(200);
     private static final long CLOCK_JUMP_MILLIS_MAX = Duration.ofHours(1).toMillis();
     private static final int HISTORY_BYTES_AT_ONCE = 1 << 20;
@@ -49,7 +45,7 @@ public final class SimulatedStores implements AutoCloseable {
     public SimulatedStores(Simulation simulation, Path folder, BiConsumer<NodeId, Life> begins) {
         this.simulation = simulation;
         this.begins = begins;
-        this.group = new SimulatedGroup(simulation, new Folders(folder), NODES);
+        this.group = new SimulatedGroup(simulation, new StoreHost(folder), NODES);
         this.randomness = simulation.fork();
         group.faults(Faults.harsh());
         requested.addAll(group.nodes());
@@ -237,28 +233,5 @@ public final class SimulatedStores implements AutoCloseable {
             life.machine.close();
         });
         running.clear();
-    }
-
-    /** A crash closes the files as they are: anything not durable is replayed from the log. */
-    private record Folders(Path root) implements Host {
-        @Override
-        public StateMachine open(NodeId node) {
-            return StoreMachine.open(root.resolve(node.name()), SMALL, Machine.disk());
-        }
-
-        @Override
-        public void crash(NodeId node, StateMachine machine) {
-            ((StoreMachine) machine).close();
-        }
-
-        @Override
-        public void wipe(NodeId node) {
-            throw new UnsupportedOperationException("nothing is lost here");
-        }
-
-        @Override
-        public Path incoming(NodeId node) {
-            throw new UnsupportedOperationException("nothing is copied here");
-        }
     }
 }

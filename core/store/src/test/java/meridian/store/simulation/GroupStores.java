@@ -40,7 +40,7 @@ public final class GroupStores implements AutoCloseable {
         this.simulation = simulation;
         this.config = config;
         this.mistake = mistake;
-        this.host = new StoreHost(folder, (_, _) -> {});
+        this.host = new StoreHost(folder);
         this.group = new SimulatedGroup(simulation, host, members);
     }
 

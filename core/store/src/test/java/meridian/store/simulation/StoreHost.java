@@ -15,7 +15,7 @@ import meridian.store.state.StoreMachine;
 import meridian.testkit.Host;
 
 /** Runs the store's state machines on real folders. A crash leaves the files as they are at that moment. */
-final class StoreHost implements Host {
+public final class StoreHost implements Host {
     /**
      * No run fills this write buffer. RocksDB would flush a full one on its own threads, so the position from which a crashed node
      * resumes would not be determined by the seed.
@@ -27,6 +27,10 @@ final class StoreHost implements Host {
     private final Disk disk = Machine.disk();
     private final Map<NodeId, Integer> lives = new TreeMap<>();
     private int copies;
+
+    public StoreHost(Path root) {
+        this(root, (_, _) -> {});
+    }
 
     StoreHost(Path root, BiConsumer<NodeId, StoreMachine> opened) {
         this.root = root;

@@ -23,7 +23,7 @@ class StoreHostTest {
     @Test
     void a_crash_loses_all_that_the_simulation_has_not_persisted(@TempDir Path folder) {
         NodeId node = new NodeId("n1");
-        StoreHost host = new StoreHost(folder, (_, _) -> {});
+        StoreHost host = new StoreHost(folder);
         StateMachine machine = host.open(node);
         Transaction put = Transaction.of(Operation.Put.of(Bytes.utf8("key"), Bytes.wrap(new byte[4096])));
         Command command = Command.sessionless(StoreCodec.encode(new StoreCommand.Transact(put)));
