@@ -42,7 +42,7 @@ public final class Fuzzer {
         }
     }
 
-    static boolean isRunning() {
+    public static boolean isRunning() {
         return target != null;
     }
 }

@@ -1,12 +1,14 @@
 package meridian.worker.format;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import meridian.pipeline.Format;
 import meridian.testkit.fuzz.FuzzTarget;
+import meridian.testkit.fuzz.Fuzzer;
 
 /** The first byte of an input selects Avro or Protobuf, and the rest follows the id of a recursive schema. */
 class MessageFuzzTest extends FuzzTarget {
@@ -53,5 +55,11 @@ class MessageFuzzTest extends FuzzTarget {
         } catch (IOException _) {
             // The message becomes a dead letter.
         }
+    }
+
+    /** Jazzer copies the strings that the code compares. That adds about 1 KiB to each value, and a message may have 100,000. */
+    @Override
+    protected Allowance allowance(String input) {
+        return Fuzzer.isRunning() ? new Allowance(160 << 20, Duration.ofSeconds(2)) : Allowance.USUAL;
     }
 }
