@@ -3,6 +3,7 @@ package meridian.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.LongStream;
 import meridian.testkit.Canary;
 import meridian.testkit.Trial;
@@ -19,6 +20,11 @@ class PaxosSimulationTest {
                 trial.smoke(LongStream.rangeClosed(1, 10_000).boxed().toList(), 10_000);
         assertThat(report.faults()).containsKeys("tombstone removed", "acceptors changed", "folder lost");
         assertThat(report.traffic().unknown()).isLessThan(report.traffic().operations() / 4);
+    }
+
+    @Test
+    void histories_with_many_appends_of_unknown_outcome_are_decided(@TempDir Path folder) {
+        new Trial(PaxosScenarios.PAXOS, folder, folder).smoke(List.of(6076464054628082776L, 6076464054628376820L), 0);
     }
 
     @Test

@@ -89,7 +89,14 @@ final class SimulatedCluster {
         nodes.forEach(node -> node.known = next);
     }
 
+    /**
+     * A value with which no response begins is never read, whatever is appended to it. The model treats all such values as one, so the
+     * search need not try each order of the appends whose outcome is unknown.
+     */
     void requireLinearizable() {
+        List<String> responses = history.operations().stream()
+                .map(call -> call.ending() instanceof History.Completion.Responded<String> to ? to.output() : "")
+                .toList();
         Linearizability.requireByKey(
                 new Model<String, Ask, String>() {
                     @Override
@@ -99,7 +106,9 @@ final class SimulatedCluster {
 
                     @Override
                     public Model.Next<String, String> next(String state, Ask request) {
-                        return new Model.Next<>(request.after(state), state);
+                        String after = request.after(state);
+                        boolean mayBeRead = responses.stream().anyMatch(response -> response.startsWith(after));
+                        return new Model.Next<>(mayBeRead ? after : "never read", state);
                     }
                 },
                 history.operations(),
