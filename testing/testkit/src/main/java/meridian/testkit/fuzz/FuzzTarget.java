@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.sun.management.ThreadMXBean;
 import java.io.IOException;
+import java.lang.management.ClassLoadingMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class FuzzTarget {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    private static final ClassLoadingMXBean CLASSES = ManagementFactory.getClassLoadingMXBean();
     private static final int REPEATS = 3;
+    private static final int REPEATS_MAX = 20;
     private static final long ALLOCATED_BYTES_PER_BYTE = 1 << 10;
 
     private final LoggedFailures logged = new LoggedFailures();
@@ -104,10 +107,13 @@ public abstract class FuzzTarget {
     final void check(byte[] abbreviated) throws Exception {
         byte[] input = Inputs.expand(abbreviated);
         Optional<String> excess = run(input);
-        // Loading and instrumenting classes costs much too, so an excess counts only if it occurs every time.
-        for (int i = 0; i < REPEATS && excess.isPresent(); i++) {
+        // Loading and instrumenting classes costs much too, so an excess counts only if it recurs in runs that load
+        // none.
+        for (int i = 0, confirmed = 0; i < REPEATS_MAX && confirmed < REPEATS && excess.isPresent(); i++) {
+            long loaded = CLASSES.getTotalLoadedClassCount();
             awaitIdleThreads();
             excess = run(input);
+            confirmed += loaded == CLASSES.getTotalLoadedClassCount() ? 1 : 0;
         }
         if (excess.isPresent()) {
             throw new AssertionError("An input of " + input.length + " bytes " + excess.get());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -48,6 +50,17 @@ class FuzzTargetTest {
                         input -> assertThat(new byte[input.length * input.length])
                                 .isNotNull()))
                 .hasMessageContaining("An input of 9000 bytes allocated");
+    }
+
+    @Test
+    void memory_for_loading_classes_is_no_finding() throws Exception {
+        AtomicInteger runs = new AtomicInteger();
+        check("a", _ -> {
+            if (runs.incrementAndGet() <= 6) {
+                Proxy.newProxyInstance(new ClassLoader() {}, new Class<?>[0], (_, _, _) -> null);
+                assertThat(new byte[64 << 20]).isNotNull();
+            }
+        });
     }
 
     @Test
