@@ -12,6 +12,7 @@ from matplotlib import pyplot
 from cluster import NODES, data_of, pid_of, processes_of, shell
 
 FILE = Path("resources.csv")
+NATIVE_MEMORY_LOG = Path("native-memory.log")
 MIB = 1024 * 1024
 # The growth that each may show in one run. The engines in child processes fill their own heaps, so their memory is only plotted.
 # A new replica of PostgreSQL starts without WAL, and then collects up to `wal_keep_size` of it.
@@ -70,6 +71,10 @@ def sample(run, minute):
     """Appends a row for each node: the run, the minute in it, the node, its pid and its values."""
     with FILE.open("a") as file:
         csv.writer(file).writerows([run, f"{minute:.1f}", node, pid_of(node), *measure(node)] for node in NODES)
+    # Growth that the JVM's own account does not show is in native libraries such as RocksDB.
+    with NATIVE_MEMORY_LOG.open("a") as file:
+        for node in NODES:
+            print(f"Run {run}, minute {minute:.1f}, {node}", jcmd(pid_of(node), "VM.native_memory summary"), file=file)
 
 
 def samples():
