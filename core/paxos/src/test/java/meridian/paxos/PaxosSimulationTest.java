@@ -3,9 +3,9 @@ package meridian.paxos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.LongStream;
 import meridian.testkit.Canary;
+import meridian.testkit.Seeds;
 import meridian.testkit.Trial;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +23,8 @@ class PaxosSimulationTest {
     }
 
     @Test
-    void histories_with_many_appends_of_unknown_outcome_are_decided(@TempDir Path folder) {
-        new Trial(PaxosScenarios.PAXOS, folder, folder).smoke(List.of(6076464054628082776L, 6076464054628376820L), 0);
+    void the_seeds_that_once_failed_pass(@TempDir Path folder) {
+        new Trial(PaxosScenarios.PAXOS, folder, folder).smoke(Seeds.known(PaxosScenarios.class, "paxos"), 0);
     }
 
     @Test
