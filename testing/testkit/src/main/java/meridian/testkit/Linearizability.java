@@ -68,9 +68,13 @@ public final class Linearizability {
                     .add(operation);
         }
         byKey.forEach((key, some) -> {
-            Verdict verdict = new Search<>(model, some, likely, STEPS_MAX).run();
-            if (!(verdict instanceof Verdict.Linearizable)) {
-                throw new AssertionError("the history of " + key + " is not linearizable: " + verdict);
+            switch (new Search<>(model, some, likely, STEPS_MAX).run()) {
+                case Verdict.Linearizable _ -> {}
+                case Verdict.Violation violation ->
+                    throw new AssertionError("the history of " + key + " is not linearizable: " + violation);
+                case Verdict.GaveUp(long steps) ->
+                    throw new AssertionError(
+                            "the checker gave up on the history of " + key + " after " + steps + " steps");
             }
         });
     }
