@@ -67,6 +67,7 @@ import meridian.server.sandbox.Sandboxes;
 import meridian.store.ReplicatedStore;
 import meridian.store.log.FeatureLevel;
 import meridian.store.rocks.DamagedData;
+import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -208,7 +209,9 @@ public final class Node implements AutoCloseable {
         NettyTransport transport = context.links();
         Metrics metrics = context.metrics();
         startComponents(true);
-        ReplicatedStore store = openStore(folder, transport, context.environment());
+        StorageConfig storage =
+                config.store().storage().with(folder.encryption()).sharing();
+        ReplicatedStore store = openStore(folder, storage, transport, context.environment());
         String ownerSecret = store.control().issueOwnerSecret();
         store.control().onRoleChange(scheduler::roleChanged);
         Site site = new Site(
@@ -272,6 +275,7 @@ public final class Node implements AutoCloseable {
         NodeMetrics.bindNode(metrics, config, ports.disk());
         NodeMetrics.bindComponents(metrics, this::statuses);
         NodeMetrics.bindStore(metrics, store);
+        NodeMetrics.bindMemory(metrics, storage.memory());
         NodeMetrics.bindLinks(metrics, transport::links);
         openOperatorsPort(
                 context.loops(),
@@ -343,12 +347,10 @@ public final class Node implements AutoCloseable {
     }
 
     /** @param known with the clock used for timestamps */
-    private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
+    private ReplicatedStore openStore(
+            DataFolder folder, StorageConfig storage, NettyTransport transport, Environment known)
             throws InterruptedException {
-        StoreMachine machine = keep(StoreMachine.open(
-                folder.store(),
-                config.store().storage().with(folder.encryption()).sharing(),
-                known.disk()));
+        StoreMachine machine = keep(StoreMachine.open(folder.store(), storage, known.disk()));
         RatisReplicator replicator = keep(RatisReplicator.open(
                 raftConfig(folder), transport, machine, known.clock(), known.ticker(), known.disk(), fatal));
         return keep(ReplicatedStore.open(

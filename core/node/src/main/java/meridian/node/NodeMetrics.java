@@ -18,6 +18,7 @@ import meridian.raft.Role;
 import meridian.server.MetricSource;
 import meridian.server.Metrics;
 import meridian.store.Store;
+import meridian.store.rocks.SharedMemory;
 
 /** Prometheus metrics for the node itself: its group, its store and its peer links. */
 final class NodeMetrics {
@@ -114,6 +115,19 @@ final class NodeMetrics {
                         "meridian.store.alarms",
                         "Active alarms",
                         now -> now.alarms().size());
+    }
+
+    /** RocksDB's memory, which the JVM's own metrics do not show. */
+    static void bindMemory(Metrics metrics, SharedMemory memory) {
+        metrics.observe(() -> memory)
+                .gauge(
+                        "meridian.store.block.cache.used.bytes",
+                        "Off-heap memory in the block cache of all spaces and shards",
+                        SharedMemory::cachedBytes)
+                .gauge(
+                        "meridian.store.write.buffers.used.bytes",
+                        "Off-heap memory in the write buffers of all spaces and shards",
+                        SharedMemory::bufferedBytes);
     }
 
     /** Peers come and go: each gets its metrics when it is first seen. */

@@ -53,6 +53,26 @@ public final class SharedMemory {
         }
     }
 
+    /** Returns how much of the block cache is in use. */
+    public synchronized long cachedBytes() {
+        return cache == null ? 0 : cache.getUsage();
+    }
+
+    /** Returns the size of all write buffers, without those that are being flushed. */
+    public long bufferedBytes() {
+        long bytes = 0;
+        for (Database database : databases) {
+            if (database.hold()) {
+                try {
+                    bytes += database.bufferedBytes();
+                } finally {
+                    database.release();
+                }
+            }
+        }
+        return bytes;
+    }
+
     void add(Database database) {
         databases.add(database);
     }

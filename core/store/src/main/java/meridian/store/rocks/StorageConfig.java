@@ -108,7 +108,8 @@ public record StorageConfig(
                 shared);
     }
 
-    SharedMemory memory() {
+    /** Returns the shared memory, or a new one if there is none. */
+    public SharedMemory memory() {
         return shared.orElseGet(() -> new SharedMemory(writeBufferBytes, blockCacheBytes));
     }
 

@@ -14,7 +14,6 @@ import meridian.store.MachineFixture;
 import meridian.testkit.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.Cache;
 
 /** A replica is flushed thousands of times a day, however little is written. Its files and memory must not grow with that number. */
 class ManyFlushesTest {
@@ -80,12 +79,10 @@ class ManyFlushesTest {
             }
 
             // About eight files remain, each with one block.
-            Cache cache = config.memory().holdCache();
-            try {
-                Await.await("a cache without the merged files", cache::getUsage, bytes -> bytes < 800_000);
-            } finally {
-                config.memory().releaseCache();
-            }
+            Await.await(
+                    "a cache without the merged files",
+                    config.memory()::cachedBytes,
+                    bytes -> bytes > 40_000 && bytes < 800_000);
         }
     }
 

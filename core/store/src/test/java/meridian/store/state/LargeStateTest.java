@@ -101,6 +101,7 @@ class LargeStateTest {
                 MachineFixture busy = new MachineFixture(folder.resolve("busy"), node)) {
             fill(idle, 9);
             assertThat(idle.machine().sizes().onDisk()).isLessThan(MIB);
+            assertThat(node.memory().bufferedBytes()).isBetween(9L * MIB, 16L * MIB);
 
             fill(busy, 8);
 
