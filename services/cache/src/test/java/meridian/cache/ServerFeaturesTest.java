@@ -98,6 +98,23 @@ class ServerFeaturesTest {
         assertThat(run("memory stats")).contains("$keys.count, :1");
     }
 
+    /** The estimates are those of Redis. The encoding changes between the second and the third row. */
+    @ParameterizedTest
+    @CsvSource({"1, 1, 19", "1020, 1022, 2989", "1040, 1042, 12304", "5000, 4985, 12304"})
+    void a_hyperloglog_is_the_same_whether_it_is_merged_or_added_to(int count, int estimate, int length) {
+        for (int element = 1; element <= count; element++) {
+            run("pfadd all " + element);
+            run("pfadd part" + element % 2 + " " + element);
+        }
+        assertThat(run("pfcount part0 absent part1")).isEqualTo(":" + estimate);
+        run("pfmerge part0 part1");
+
+        assertThat(run("pfcount all")).isEqualTo(":" + estimate);
+        assertThat(run("strlen all")).isEqualTo(":" + length);
+        assertThat(run("get part0")).isEqualTo(run("get all"));
+        assertThat(run("pfadd all " + count)).isEqualTo(":0");
+    }
+
     @Test
     void a_damaged_hyperloglog_is_an_error() {
         run("pfadd p a");

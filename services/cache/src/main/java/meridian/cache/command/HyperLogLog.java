@@ -2,26 +2,30 @@ package meridian.cache.command;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
+import meridian.cache.data.Keyspace;
 import meridian.cache.engine.CommandError;
-import org.jspecify.annotations.Nullable;
 
 /**
  * HyperLogLog with 16384 registers (Flajolet et al., 2007; the estimator is Ertl's, 2017). The encodings are those of
- * Redis, except that few registers are written in a list format of our own.
+ * Redis, except that few registers are written in a list format of our own. Adding an element reads one
+ * register, and does not decode the others.
  */
 final class HyperLogLog {
     private static final int GROUP_BITS = 14;
     private static final int GROUPS = 1 << GROUP_BITS;
     private static final int RUN_BITS = 6;
     private static final int RUN_MAX = Long.SIZE - GROUP_BITS + 1;
-    private static final byte[] MARK = {'H', 'Y', 'L', 'L'};
+    private static final int RUN_MASK = (1 << RUN_BITS) - 1;
+    private static final int MARK = 'H' << 24 | 'Y' << 16 | 'L' << 8 | 'L';
     private static final int HEADER = 16;
+    private static final byte CARDINALITY_NOT_CACHED = (byte) 0x80;
 
     private static final byte DENSE = 0;
     private static final byte SPARSE = 1;
     private static final byte LISTED = 2;
+    private static final int DENSE_BYTES = GROUPS * RUN_BITS / Byte.SIZE;
     private static final int LISTED_MAX = 1000;
     private static final int LISTED_BYTES = 3;
 
@@ -31,21 +35,34 @@ final class HyperLogLog {
     private static final double ALPHA = 0.7213475204444817;
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final byte[] runs = new byte[GROUPS];
+    /** The encoded registers, without the header. It is a read-only view of the stored value until a register changes. */
+    private ByteBuffer registers = ByteBuffer.allocate(0);
 
-    static HyperLogLog read(byte[] text) {
-        if (text.length < HEADER
-                || !Arrays.equals(text, 0, MARK.length, MARK, 0, MARK.length)
-                || text[MARK.length] < DENSE
-                || text[MARK.length] > LISTED
-                || (text[MARK.length] == DENSE && text.length != HEADER + GROUPS * RUN_BITS / Byte.SIZE)) {
+    /** Otherwise the registers that are not 0 are listed in ascending order, each as its number and its value. */
+    private boolean dense;
+
+    /** Receives the value of a register. */
+    private interface RegisterConsumer {
+        void accept(int group, int run);
+    }
+
+    /** The result refers to the text, so it must not be used once the keyspace has changed. */
+    static HyperLogLog read(Keyspace.Text text) {
+        ByteBuffer value = ByteBuffer.wrap(text.array())
+                .slice(text.offset(), text.length())
+                .asReadOnlyBuffer();
+        byte encoding = value.limit() < HEADER || value.getInt(0) != MARK ? -1 : value.get(Integer.BYTES);
+        if (encoding < DENSE || encoding > LISTED || (encoding == DENSE && value.limit() != HEADER + DENSE_BYTES)) {
             throw new CommandError("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }
+        ByteBuffer body = value.position(HEADER).slice();
         HyperLogLog read = new HyperLogLog();
-        switch (text[MARK.length]) {
-            case DENSE -> read.readDense(text);
-            case SPARSE -> read.readSparse(text);
-            default -> read.readListed(text);
+        if (encoding == SPARSE) {
+            read.addSparse(body);
+        } else {
+            read.registers = body;
+            read.dense = encoding == DENSE;
+            requireIntact(read.dense || isValidList(body));
         }
         return read;
     }
@@ -56,37 +73,30 @@ final class HyperLogLog {
         }
     }
 
-    private void readListed(byte[] text) {
-        requireIntact((text.length - HEADER) % LISTED_BYTES == 0);
-        for (int i = HEADER; i < text.length; i += LISTED_BYTES) {
-            int group = (text[i] & 0xFF) << Byte.SIZE | (text[i + 1] & 0xFF);
-            requireIntact(group < GROUPS && text[i + 2] > 0 && text[i + 2] < 1 << RUN_BITS);
-            runs[group] = text[i + 2];
+    private static boolean isValidList(ByteBuffer list) {
+        boolean valid = list.limit() % LISTED_BYTES == 0;
+        for (int at = 0; valid && at < list.limit(); at += LISTED_BYTES) {
+            int run = list.get(at + Character.BYTES);
+            boolean ascending = at == 0 || list.getChar(at - LISTED_BYTES) < list.getChar(at);
+            valid = ascending && list.getChar(at) < GROUPS && run > 0 && run <= RUN_MASK;
         }
-    }
-
-    private void readDense(byte[] text) {
-        byte[] whole = Arrays.copyOf(text, HEADER + GROUPS * RUN_BITS / Byte.SIZE + 1);
-        for (int i = 0; i < GROUPS; i++) {
-            int bit = i * RUN_BITS;
-            int at = HEADER + bit / Byte.SIZE;
-            int pair = (whole[at] & 0xFF) | (whole[at + 1] & 0xFF) << Byte.SIZE;
-            runs[i] = (byte) (pair >>> bit % Byte.SIZE & (1 << RUN_BITS) - 1);
-        }
+        return valid;
     }
 
     /** Redis' run-length sparse encoding. */
-    private void readSparse(byte[] text) {
+    private void addSparse(ByteBuffer codes) {
         int group = 0;
-        for (int i = HEADER; i < text.length; i++) {
+        while (codes.hasRemaining()) {
             requireIntact(group < GROUPS);
-            int code = text[i] & 0xFF;
+            int code = codes.get() & 0xFF;
             if (code >= 0x80) {
-                int length = (code & 3) + 1;
-                Arrays.fill(runs, group, Math.min(GROUPS, group + length), (byte) ((code >>> 2 & 0x1F) + 1));
-                group += length;
-            } else if (code >= 0x40 && i + 1 < text.length) {
-                group += ((code & 0x3F) << Byte.SIZE | (text[++i] & 0xFF)) + 1;
+                int end = group + (code & 3) + 1;
+                requireIntact(end <= GROUPS);
+                while (group < end) {
+                    raise(group++, (code >>> 2 & 0x1F) + 1);
+                }
+            } else if (code >= 0x40 && codes.hasRemaining()) {
+                group += ((code & 0x3F) << Byte.SIZE | (codes.get() & 0xFF)) + 1;
             } else {
                 group += (code & 0x3F) + 1;
             }
@@ -95,52 +105,110 @@ final class HyperLogLog {
     }
 
     byte[] toBytes() {
-        int used = 0;
-        for (byte run : runs) {
-            used += run == 0 ? 0 : 1;
-        }
-        boolean listed = used <= LISTED_MAX;
-        byte[] text = new byte[HEADER + (listed ? used * LISTED_BYTES : GROUPS * RUN_BITS / Byte.SIZE)];
-        System.arraycopy(MARK, 0, text, 0, MARK.length);
-        text[MARK.length] = listed ? LISTED : DENSE;
-        // The cardinality is not cached.
-        text[HEADER - 1] = (byte) 0x80;
-        int at = HEADER;
-        for (int i = 0; i < GROUPS; i++) {
-            if (runs[i] != 0 && listed) {
-                text[at++] = (byte) (i >>> Byte.SIZE);
-                text[at++] = (byte) i;
-                text[at++] = runs[i];
-            } else if (runs[i] != 0) {
-                int bit = i * RUN_BITS;
-                int place = HEADER + bit / Byte.SIZE;
-                int shifted = runs[i] << bit % Byte.SIZE;
-                text[place] |= (byte) shifted;
-                if (shifted > 0xFF) {
-                    text[place + 1] |= (byte) (shifted >>> Byte.SIZE);
-                }
-            }
-        }
-        return text;
+        return ByteBuffer.allocate(HEADER + registers.limit())
+                .putInt(MARK)
+                .put(dense ? DENSE : LISTED)
+                .put(HEADER - 1, CARDINALITY_NOT_CACHED)
+                .put(HEADER, registers, 0, registers.limit())
+                .array();
     }
 
     boolean add(byte[] thing) {
         long hash = hash(thing);
-        int group = (int) hash & (GROUPS - 1);
-        byte run = (byte) (Long.numberOfTrailingZeros(hash >>> GROUP_BITS | 1L << (Long.SIZE - GROUP_BITS)) + 1);
-        if (run <= runs[group]) {
+        int run = Long.numberOfTrailingZeros(hash >>> GROUP_BITS | 1L << (Long.SIZE - GROUP_BITS)) + 1;
+        return raise((int) hash & (GROUPS - 1), run);
+    }
+
+    void merge(HyperLogLog other) {
+        other.forEachRegister(this::raise);
+    }
+
+    /** Registers that are 0 may be left out. */
+    private void forEachRegister(RegisterConsumer consumer) {
+        if (dense) {
+            for (int group = 0; group < GROUPS; group++) {
+                consumer.accept(group, denseRun(group));
+            }
+        } else {
+            for (int at = 0; at < registers.limit(); at += LISTED_BYTES) {
+                consumer.accept(registers.getChar(at), registers.get(at + Character.BYTES));
+            }
+        }
+    }
+
+    /** Sets a register if that increases it, and returns whether it did. */
+    private boolean raise(int group, int run) {
+        return run > 0 && (dense ? raiseDense(group, run) : raiseListed(group, run));
+    }
+
+    /** A register of six bits begins in one byte, and may end in the next. */
+    private int denseRun(int group) {
+        int at = group * RUN_BITS / Byte.SIZE;
+        int next = at + 1 < DENSE_BYTES ? registers.get(at + 1) : 0;
+        return (registers.get(at) & 0xFF | next << Byte.SIZE) >>> group * RUN_BITS % Byte.SIZE & RUN_MASK;
+    }
+
+    private boolean raiseDense(int group, int run) {
+        int before = denseRun(group);
+        if (run <= before) {
             return false;
         }
-        runs[group] = run;
+        makeWritable(DENSE_BYTES);
+        int changedBits = (run ^ before) << group * RUN_BITS % Byte.SIZE;
+        for (int at = group * RUN_BITS / Byte.SIZE; changedBits != 0; at++, changedBits >>>= Byte.SIZE) {
+            registers.put(at, (byte) (registers.get(at) ^ changedBits));
+        }
         return true;
     }
 
-    void merge(@Nullable HyperLogLog other) {
-        if (other != null) {
-            for (int i = 0; i < GROUPS; i++) {
-                runs[i] = (byte) Math.max(runs[i], other.runs[i]);
+    private boolean raiseListed(int group, int run) {
+        int length = registers.limit();
+        int at = placeInList(group);
+        if (at < length && registers.getChar(at) == group) {
+            if (run <= registers.get(at + Character.BYTES)) {
+                return false;
+            }
+            makeWritable(length);
+        } else if (length < LISTED_MAX * LISTED_BYTES) {
+            makeWritable(length + LISTED_BYTES);
+            System.arraycopy(registers.array(), at, registers.array(), at + LISTED_BYTES, length - at);
+        } else {
+            makeDense();
+            return raiseDense(group, run);
+        }
+        registers.putChar(at, (char) group).put(at + Character.BYTES, (byte) run);
+        return true;
+    }
+
+    /** Returns the offset at which the register is listed, or would be. */
+    private int placeInList(int group) {
+        int low = 0;
+        int high = registers.limit() / LISTED_BYTES;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (registers.getChar(middle * LISTED_BYTES) < group) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
         }
+        return low * LISTED_BYTES;
+    }
+
+    private void makeWritable(int length) {
+        if (registers.isReadOnly() || registers.capacity() < length) {
+            registers = ByteBuffer.allocate(dense ? length : 2 * length).put(0, registers, 0, registers.limit());
+        }
+        registers.limit(length);
+    }
+
+    private void makeDense() {
+        HyperLogLog copy = new HyperLogLog();
+        copy.dense = true;
+        copy.registers = ByteBuffer.allocate(DENSE_BYTES);
+        copy.merge(this);
+        dense = true;
+        registers = copy.registers;
     }
 
     /** MurmurHash64A. */
@@ -163,9 +231,11 @@ final class HyperLogLog {
 
     long count() {
         int[] groups = new int[1 << RUN_BITS];
-        for (byte run : runs) {
+        groups[0] = GROUPS;
+        forEachRegister((_, run) -> {
+            groups[0]--;
             groups[run]++;
-        }
+        });
         double z = GROUPS * tau((GROUPS - groups[RUN_MAX]) / (double) GROUPS);
         for (int run = RUN_MAX - 1; run >= 1; run--) {
             z = (z + groups[run]) * 0.5;

@@ -14,15 +14,14 @@ final class HyperLogLogCommands {
 
     static final List<Command> ALL = List.of(
             OF.write("pfadd", -2, "Adds elements to a HyperLogLog.", HyperLogLogCommands::add),
-            OF.read("pfcount", -2, Keys.from(1, -1, 1), "Returns the approximate cardinality.", call -> {
-                HyperLogLog all = new HyperLogLog();
-                call.from(1).forEach(key -> all.merge(find(call, key)));
-                call.reply().number(all.count());
-            }),
+            OF.read(
+                    "pfcount",
+                    -2,
+                    Keys.from(1, -1, 1),
+                    "Returns the approximate cardinality.",
+                    call -> call.reply().number(union(call).count())),
             OF.write("pfmerge", -2, Keys.from(1, -1, 1), "Merges several HyperLogLogs.", call -> {
-                HyperLogLog all = new HyperLogLog();
-                call.from(1).forEach(key -> all.merge(find(call, key)));
-                put(call, call.word(1), all);
+                put(call, call.word(1), union(call));
                 call.reply().ok();
             }));
 
@@ -30,7 +29,18 @@ final class HyperLogLogCommands {
 
     private static @Nullable HyperLogLog find(Call call, byte[] key) {
         Keyspace.Text text = call.string(key);
-        return text == null ? null : HyperLogLog.read(text.copy());
+        return text == null ? null : HyperLogLog.read(text);
+    }
+
+    private static HyperLogLog union(Call call) {
+        HyperLogLog all = new HyperLogLog();
+        for (byte[] key : call.from(1)) {
+            HyperLogLog found = find(call, key);
+            if (found != null) {
+                all.merge(found);
+            }
+        }
+        return all;
     }
 
     private static void put(Call call, byte[] key, HyperLogLog next) {
