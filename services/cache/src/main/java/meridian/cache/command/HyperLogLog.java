@@ -104,12 +104,13 @@ final class HyperLogLog {
         requireIntact(group == GROUPS);
     }
 
+    /** The result may share its array with this object, which must not be changed afterwards. */
     byte[] toBytes() {
-        return ByteBuffer.allocate(HEADER + registers.limit())
+        ByteBuffer exact = dense && !registers.isReadOnly() ? registers : copyOfRegisters(registers.limit());
+        return ByteBuffer.wrap(exact.array())
                 .putInt(MARK)
                 .put(dense ? DENSE : LISTED)
                 .put(HEADER - 1, CARDINALITY_NOT_CACHED)
-                .put(HEADER, registers, 0, registers.limit())
                 .array();
     }
 
@@ -171,7 +172,7 @@ final class HyperLogLog {
             makeWritable(length);
         } else if (length < LISTED_MAX * LISTED_BYTES) {
             makeWritable(length + LISTED_BYTES);
-            System.arraycopy(registers.array(), at, registers.array(), at + LISTED_BYTES, length - at);
+            registers.put(at + LISTED_BYTES, registers, at, length - at);
         } else {
             makeDense();
             return raiseDense(group, run);
@@ -197,15 +198,20 @@ final class HyperLogLog {
 
     private void makeWritable(int length) {
         if (registers.isReadOnly() || registers.capacity() < length) {
-            registers = ByteBuffer.allocate(dense ? length : 2 * length).put(0, registers, 0, registers.limit());
+            registers = copyOfRegisters(dense ? length : 2 * length);
         }
         registers.limit(length);
+    }
+
+    /** The copy's array has room for the header in front. */
+    private ByteBuffer copyOfRegisters(int capacity) {
+        return ByteBuffer.allocate(HEADER + capacity).slice(HEADER, capacity).put(0, registers, 0, registers.limit());
     }
 
     private void makeDense() {
         HyperLogLog copy = new HyperLogLog();
         copy.dense = true;
-        copy.registers = ByteBuffer.allocate(DENSE_BYTES);
+        copy.makeWritable(DENSE_BYTES);
         copy.merge(this);
         dense = true;
         registers = copy.registers;
