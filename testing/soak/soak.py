@@ -98,6 +98,14 @@ def check_growth(run, observed):
             report(f"{observed} grows in {name}: {floors}")
 
 
+def check_limits(run):
+    for name, limit in resources.LIMITS.items():
+        index = list(resources.TOLERANCES).index(name)
+        highest, node = max((values[index], node) for number, _, node, _, values in resources.samples() if number == run)
+        if highest > limit:
+            report(f"{node} exceeds the limit of {name}: {highest}")
+
+
 def check_logs():
     for journal in Path().glob("n?/journal"):
         if lines := [line for line in journal.read_text(errors="replace").splitlines() if ALARMING.search(line)]:
@@ -142,6 +150,7 @@ def main(minutes, commit, page=None):
             each.join()
         verify(load)
         check_growth(run, observed)
+        check_limits(run)
         resources.plot("resources.svg")
     except (Exception, KeyboardInterrupt) as failure:
         lasted = elapsed()
