@@ -105,6 +105,7 @@ final class HyperLogLog {
     }
 
     /** The result may share its array with this object, which must not be changed afterwards. */
+    @SuppressWarnings("ByteBufferBackingArray") // What precedes the buffer in its array is the header.
     byte[] toBytes() {
         ByteBuffer exact = dense && !registers.isReadOnly() ? registers : copyOfRegisters(registers.limit());
         return ByteBuffer.wrap(exact.array())
@@ -146,7 +147,8 @@ final class HyperLogLog {
     private int denseRun(int group) {
         int at = group * RUN_BITS / Byte.SIZE;
         int next = at + 1 < DENSE_BYTES ? registers.get(at + 1) : 0;
-        return (registers.get(at) & 0xFF | next << Byte.SIZE) >>> group * RUN_BITS % Byte.SIZE & RUN_MASK;
+        int pair = (registers.get(at) & 0xFF) | (next << Byte.SIZE);
+        return (pair >>> (group * RUN_BITS % Byte.SIZE)) & RUN_MASK;
     }
 
     private boolean raiseDense(int group, int run) {
