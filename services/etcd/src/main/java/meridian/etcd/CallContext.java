@@ -85,8 +85,11 @@ public final class CallContext {
     public CompletableFuture<Boolean> may(Permission.Action kind, KeyRange keys, long lease) {
         Supplier<CompletableFuture<Boolean>> condition = () -> store.mayUse(kind, keys, lease)
                 .thenApply(reply -> EtcdErrors.done(reply).value());
-        conditions.add(condition);
-        return condition.get();
+        // A check that fails at first is not repeated: the call itself reports that, and knows that nothing was
+        // applied.
+        CompletableFuture<Boolean> passed = new CompletableFuture<>();
+        conditions.add(() -> passed.thenCompose(yes -> yes ? condition.get() : passed));
+        return condition.get().whenComplete((_, failure) -> passed.complete(failure == null));
     }
 
     /** Fails if any earlier permission check no longer passes; for long-running calls. */

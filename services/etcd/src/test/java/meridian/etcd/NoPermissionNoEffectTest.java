@@ -348,6 +348,20 @@ class NoPermissionNoEffectTest {
         }
     }
 
+    /** A recheck ends the call with an unknown outcome, and could come before the refusal, which says "not applied". */
+    @Test
+    void only_a_check_that_has_passed_is_repeated() throws Exception {
+        Caller anna = new Caller.Certified(AccessContract.USER);
+        CallContext context = new CallContext(anna, fixture.store().as(anna), "127.0.0.1", () -> false, null);
+
+        assertThat(context.may(Permission.Action.READ, KeyRange.prefix(Bytes.utf8(AccessContract.KEY))))
+                .failsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .withThrowableThat()
+                .withCauseInstanceOf(EtcdException.class);
+
+        get(context.mayStill());
+    }
+
     private void put(String key, String value) throws Exception {
         get(fixture.store().transact(Transaction.of(Operation.Put.of(Bytes.utf8(key), Bytes.utf8(value)))));
     }
