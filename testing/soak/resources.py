@@ -15,9 +15,9 @@ FILE = Path("resources.csv")
 NATIVE_MEMORY_LOG = Path("native-memory.log")
 MIB = 1024 * 1024
 # The growth that each may show in one run. The engines in child processes fill their own heaps, so their memory is only plotted.
-# PostgreSQL's WAL has a limit instead, since a replica collects it anew after each copy or rewind.
+# A new replica of PostgreSQL starts without WAL, and then collects up to `wal_keep_size` of it.
 TOLERANCES = {"heap after collection, MiB": 16, "native memory, MiB": 64, "threads": 12, "descriptors": 30,
-              "disk use without PostgreSQL's WAL, MiB": 128, "PostgreSQL's WAL, MiB": None,
+              "disk use without PostgreSQL's WAL, MiB": 128, "PostgreSQL's WAL, MiB": 256,
               "child processes": 5, "memory of child processes, MiB": None}
 # What no node may exceed at any time. That of the WAL is three times `wal_keep_size`: each failover keeps a further segment.
 LIMITS = {"PostgreSQL's WAL, MiB": 768}
