@@ -5,11 +5,12 @@ import re
 import signal
 import socket
 import subprocess
+from collections import Counter
 from pathlib import Path
 
 from matplotlib import pyplot
 
-from cluster import NODES, data_of, pid_of, processes_of, shell
+from cluster import CHILDREN, NODES, data_of, on, pid_of, processes_of, shell
 
 FILE = Path("resources.csv")
 NATIVE_MEMORY_LOG = Path("native-memory.log")
@@ -73,10 +74,27 @@ def sample(run, minute):
     """Appends a row for each node: the run, the minute in it, the node, its pid and its values."""
     with FILE.open("a") as file:
         csv.writer(file).writerows([run, f"{minute:.1f}", node, pid_of(node), *measure(node)] for node in NODES)
-    # Growth that the JVM's own account does not show is in native libraries such as RocksDB.
     with NATIVE_MEMORY_LOG.open("a") as file:
         for node in NODES:
-            print(f"Run {run}, minute {minute:.1f}, {node}", jcmd(pid_of(node), "VM.native_memory summary"), file=file)
+            print(f"Run {run}, minute {minute:.1f}, {node}", *accounts(node), sep="\n", file=file)
+
+
+def accounts(node):
+    """Returns what explains a growth of memory: the accounts of the JVM, the C library and RocksDB, and each kind of child."""
+    pid, children = pid_of(node), Counter()
+    for child, line in processes_of(node).items():
+        if child != pid:
+            children[kind_of(line)] += memory_of_child(child)
+    totals_of_malloc = jcmd(pid, "System.native_heap_info").rpartition("</heap>")[2]
+    return [jcmd(pid, "VM.native_memory summary"), totals_of_malloc,
+            on(node, "curl -s -m 30 http://127.0.0.1:2381/metrics | grep '^meridian_store_.*_used_bytes' || echo The metrics are missing."),
+            *(f"Child {kind}: {size // MIB} MiB" for kind, size in sorted(children.items()))]
+
+
+def kind_of(line):
+    """PostgreSQL's processes overwrite their command lines with a description."""
+    known = (name for name, part in CHILDREN.items() if part in line)
+    return next(known, "PostgreSQL" if line.startswith("postgres:") else "other")
 
 
 def samples():
