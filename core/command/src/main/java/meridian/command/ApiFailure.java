@@ -18,4 +18,9 @@ public final class ApiFailure extends Failure {
     public boolean is(Refusal.Code code) {
         return error.code() == code;
     }
+
+    @Override
+    boolean isTemporary() {
+        return is(Refusal.Code.UNAVAILABLE) || is(Refusal.Code.UNKNOWN_OUTCOME) || is(Refusal.Code.BUSY);
+    }
 }

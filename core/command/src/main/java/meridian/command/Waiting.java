@@ -6,17 +6,44 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import meridian.base.Machine;
+import meridian.base.Ticker;
 import picocli.CommandLine.Option;
 
 /** The option {@code --no-wait} of a command whose change takes a while. */
 public final class Waiting {
     private static final Duration INTERVAL = Duration.ofMillis(100);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
     @Option(names = "--no-wait", description = "Return as soon as the cluster has accepted the change.")
     private boolean skipped;
 
     public boolean isSkipped() {
         return skipped;
+    }
+
+    /** Reads the progress of a change. The change outlasts an election or a restart of the node, so the read is repeated meanwhile. */
+    public static <T> T poll(Supplier<T> read, Screen screen) {
+        return poll(read, screen, Machine.ticker());
+    }
+
+    static <T> T poll(Supplier<T> read, Screen screen, Ticker ticker) {
+        long began = ticker.nanos();
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return read.get();
+            } catch (Failure e) {
+                if (!e.isTemporary()
+                        || ticker.since(began).compareTo(OUTAGE_MAX) > 0
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                if (isFirst) {
+                    screen.remark(e.getMessage() + " Trying again.");
+                }
+                LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+            }
+        }
     }
 
     /**
@@ -28,7 +55,7 @@ public final class Waiting {
     public <T> T follow(Supplier<T> state, Function<T, Optional<String>> pending, Duration stepTimeout, Screen screen) {
         String shown = "";
         for (long changed = 0; ; LockSupport.parkNanos(INTERVAL.toNanos())) {
-            T now = state.get();
+            T now = poll(state, screen);
             Optional<String> activity =
                     skipped ? Optional.empty() : pending.apply(now).map(Text::printable);
             if (activity.isEmpty()) {

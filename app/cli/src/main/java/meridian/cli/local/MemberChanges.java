@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.command.ClusterConnection;
 import meridian.command.Failure;
 import meridian.command.Screen;
+import meridian.command.Waiting;
 import meridian.node.ClusterApi;
 
 /** Adds and removes members, for {@code meridian member} and {@code meridian up --nodes}. */
@@ -58,7 +59,7 @@ public record MemberChanges(ClusterConnection cluster, Screen screen) {
     private void drain(String node) {
         List<String> shown = List.of();
         while (true) {
-            List<String> pending = List.of(ClusterApi.DRAIN.send(cluster, node));
+            List<String> pending = List.of(Waiting.poll(() -> ClusterApi.DRAIN.send(cluster, node), screen));
             if (pending.isEmpty()) {
                 return;
             }

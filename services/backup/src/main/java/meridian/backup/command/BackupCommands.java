@@ -49,7 +49,7 @@ public abstract class BackupCommands extends RemoteCommand {
     final BackupApi.Status await(ClusterConnection cluster, String id) {
         try (ProgressBar bar = screen.progressBar()) {
             while (!Thread.currentThread().isInterrupted()) {
-                BackupApi.Status status = BackupApi.STATUS.send(cluster);
+                BackupApi.Status status = Waiting.poll(() -> BackupApi.STATUS.send(cluster), screen);
                 Task task = Optional.ofNullable(status.task())
                         .filter(found -> found.id().equals(id))
                         .orElseThrow(() -> new Failure("Another task has begun: see meridian backup status."));

@@ -7,6 +7,7 @@ import java.util.function.Supplier;
 import meridian.command.ClusterConnection;
 import meridian.command.Output;
 import meridian.command.Text;
+import meridian.command.Waiting;
 import meridian.deploy.DeployApi;
 import meridian.telemetry.api.Results;
 import meridian.telemetry.command.LogHistory;
@@ -79,7 +80,7 @@ final class LogsCommand extends AppCommands.OfApplication {
         }
         while (follows && !screen.out().checkError() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LogFollower.INTERVAL.toNanos());
-            next.get().forEach(print);
+            Waiting.poll(next, screen).forEach(print);
         }
     }
 }

@@ -69,11 +69,12 @@ final class RunCommand extends ClusterCommand implements Callable<Integer> {
         // The last lines may reach the log after the run has ended, so it is read until it has no more.
         for (List<String> lines = List.of(); run.state().isActive() || !lines.isEmpty(); ) {
             LockSupport.parkNanos(LogFollower.INTERVAL.toNanos());
-            run = Stream.of(DeployApi.RUNS.send(cluster, new DeployApi.RunFilter(name, job)))
+            run = Stream.of(Waiting.poll(
+                            () -> DeployApi.RUNS.send(cluster, new DeployApi.RunFilter(name, job)), screen))
                     .filter(each -> each.id().equals(started.id()))
                     .findFirst()
                     .orElseThrow(() -> new Failure("Later runs have replaced this one in the history."));
-            lines = output.next();
+            lines = Waiting.poll(output::next, screen);
             lines.stream()
                     .map(line -> line.replaceFirst("\\S+ \\S+ ?", ""))
                     .filter(line -> !line.matches("-- (started with pid|its process exited with code) \\d+"))

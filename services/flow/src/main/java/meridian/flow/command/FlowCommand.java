@@ -35,10 +35,9 @@ abstract class FlowCommand extends RemoteCommand {
         private final Waiting waiting = new Waiting();
 
         /** The error of this read must not suggest that the change has failed. */
-        private static FlowApi.Status statusAfterChange(ClusterConnection cluster, String name) {
+        private static FlowApi.Status statusAfterChange(ClusterConnection cluster, String name, Screen screen) {
             try {
-                return new ResourceClient<>(PipelineKind.KIND, cluster)
-                        .get(name)
+                return Waiting.poll(() -> new ResourceClient<>(PipelineKind.KIND, cluster).get(name), screen)
                         .observed();
             } catch (Failure e) {
                 throw new Failure(
@@ -51,7 +50,7 @@ abstract class FlowCommand extends RemoteCommand {
         /** Waits until the pipeline runs, has ended or fails. */
         void forPipeline(ClusterConnection cluster, String name, Screen screen) {
             for (int pendingPolls = 0; !waiting.isSkipped(); LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
-                FlowApi.Status status = statusAfterChange(cluster, name);
+                FlowApi.Status status = statusAfterChange(cluster, name, screen);
                 boolean waits =
                         switch (status.state()) {
                             case PENDING -> ++pendingPolls < PENDING_MAX.dividedBy(POLL_INTERVAL);
