@@ -95,7 +95,7 @@ class LoadTest {
         Path done = Files.createFile(scale.cluster.home().resolve("done"));
         scale.apply(
                 POLICY,
-                "process: {health: none, " + ScaleCluster.java(ExampleConsumer.class, "'" + broker + "', " + done)
+                "process: {health: none, " + ScaleCluster.java(ExampleConsumer.class, "'" + broker + "', " + done, done)
                         + "}",
                 "signals: {queue: {name: jobs, target: 30}}");
         List<String> sent = new ArrayList<>();

@@ -76,15 +76,16 @@ final class ScaleCluster implements AutoCloseable {
     }
 
     /** The keys {@code command} and {@code sandbox}. */
-    static String java(Class<?> main, String arguments) {
-        return "command: ['%s/bin/java', -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, '%s', %s, %s], sandbox: {read: ['%s']}"
+    static String java(Class<?> main, String arguments, Path... writable) {
+        return "command: ['%s/bin/java', -Xmx64m, -XX:+UseSerialGC, -XX:TieredStopAtLevel=1, -cp, '%s', %s, %s], sandbox: {read: ['%s'], write: %s}"
                 .formatted(
                         System.getProperty("java.home"),
                         System.getProperty("java.class.path"),
                         main.getName(),
                         arguments,
                         String.join(
-                                "', '", System.getProperty("java.class.path").split(":")));
+                                "', '", System.getProperty("java.class.path").split(":")),
+                        List.of(writable));
     }
 
     static String app(String version) {

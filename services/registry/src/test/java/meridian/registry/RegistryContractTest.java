@@ -50,9 +50,12 @@ class RegistryContractTest extends ComponentContract {
 
             @Override
             public Optional<String> read(String key) {
-                return Optional.of(consul.send("GET", "kv/" + key + "?raw", ""))
-                        .filter(response -> response.statusCode() == 200)
-                        .map(HttpResponse::body);
+                HttpResponse<String> response = consul.send("GET", "kv/" + key + "?raw", "");
+                return switch (response.statusCode()) {
+                    case 200 -> Optional.of(response.body());
+                    case 404 -> Optional.empty();
+                    default -> throw new IllegalStateException(response.statusCode() + ": " + response.body());
+                };
             }
         };
     }
