@@ -15,7 +15,12 @@ case " $* " in
   " dev "*) settings=node options="-XX:+UseSerialGC -Xms64m -Xmx512m -XX:TieredStopAtLevel=1" ;;
   # Only the optimizing compiler uses the processor's AES and SHA instructions.
   " backup verify "* | " backup restore "*) options=-XX:TieredStopAtLevel=4 ;;
-  " aot-train "* | *" --foreground "*) settings=node ;;
+  " aot-train "*) settings=node ;;
+  # By default glibc has eight arenas for each processor. Each keeps several MiB of free memory, which no other one can use.
+  *" --foreground "*)
+    settings=node
+    export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-$(getconf _NPROCESSORS_ONLN)}"
+    ;;
 esac
 [ $settings = tool ] || options="$options ${MERIDIAN_JAVA_OPTIONS-}"
 cache=$build/node.aot
