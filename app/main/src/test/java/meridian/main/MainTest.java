@@ -261,6 +261,24 @@ class MainTest {
 
         assertThat(execute("up", "--nodes=3")).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err()).contains("holds a cluster of 1", "--fresh", "--data");
+
+        assertThat(execute("up", "--regions=us,ap")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("in eu", "does not match --regions");
+    }
+
+    @Test
+    void a_region_is_not_cut_off_unless_it_exists_and_runs() {
+        LocalCluster.create(
+                home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
+
+        assertThat(execute("region", "cut", "ue")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("Its regions are: eu.");
+
+        assertThat(execute("region", "cut", "eu")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("No node runs in eu");
+
+        assertThat(execute("region", "heal", "eu")).isEqualTo(ExitCode.OK);
+        assertThat(terminal.err()).contains("eu is down until");
     }
 
     @Test

@@ -2,6 +2,7 @@ package meridian.command;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import meridian.base.Bytes;
@@ -24,7 +25,8 @@ public abstract class RemoteCommand extends ClusterCommand implements Callable<I
             return Bytes.wrap(file.toString().equals("-") ? context.input().readAllBytes() : disk.read(file))
                     .toUtf8();
         } catch (IOException | UncheckedIOException e) {
-            throw new Failure("Failed to read " + file + ".", e);
+            boolean isMissing = e.getCause() instanceof NoSuchFileException;
+            throw new Failure(isMissing ? "There is no file " + file + "." : "Failed to read " + file + ".", e);
         }
     }
 }

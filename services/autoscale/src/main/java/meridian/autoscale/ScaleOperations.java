@@ -17,6 +17,7 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Policy;
+import meridian.autoscale.process.Fit;
 import meridian.autoscale.process.InstanceLogs;
 import meridian.autoscale.spec.FileErrors;
 import meridian.autoscale.spec.ProcessSpec;
@@ -241,7 +242,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                         || known.isEmpty()
                         || known.values().stream().anyMatch(Abilities::processes),
                 "process",
-                "no node in " + region + " has autoscale.process.enabled");
+                Fit.disabledIn(region));
         for (Permission needed : Permissions.of(target)) {
             String endpoint = needed.name().toUtf8();
             List<String> lacking = known.entrySet().stream()

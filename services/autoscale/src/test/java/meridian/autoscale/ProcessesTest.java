@@ -220,7 +220,8 @@ class ProcessesTest {
                 .start()) {
             assertThat(new ClusterCommands(plain)
                             .fails("scale apply " + scale.file("max: 1", shell("true", "health: none"))))
-                    .containsPattern("line 3: process: no node in \\w+ has autoscale.process.enabled");
+                    .containsPattern(
+                            "line 3: process: no node in the region \\w+ runs programs: set autoscale.process.enabled");
         }
     }
 }

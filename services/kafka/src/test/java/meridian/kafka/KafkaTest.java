@@ -546,6 +546,7 @@ class KafkaTest {
     @Test
     void a_missing_topic_is_named() {
         assertThat(commands.fails("kafka topic show x")).isEqualToIgnoringNewLines("Topic \"x\" does not exist.");
+        assertThat(commands.fails("kafka topic produce x")).startsWith("There is no topic x.");
     }
 
     @Test

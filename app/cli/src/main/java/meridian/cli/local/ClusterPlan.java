@@ -128,10 +128,14 @@ public final class ClusterPlan {
         boolean sameRegions =
                 regions == null || regions.contains(first.config().node().region());
         if (!sameCount || !samePort || !sameRegions) {
-            throw new Failure(existing.folder() + " holds a cluster of "
-                    + existing.nodes().size() + " from client port "
-                    + first.client().port()
-                    + ". Start that one (./meridian up), start over (--fresh), or use another folder (--data DIR).");
+            String option = sameRegions ? (samePort ? "--nodes" : "--base-port") : "--regions";
+            throw new Failure(
+                    existing.folder() + " holds a cluster of "
+                            + existing.nodes().size() + " in " + String.join(", ", existing.regions())
+                            + " from client port "
+                            + first.client().port()
+                            + ", which does not match " + option
+                            + ". Delete it (./meridian down, and add --fresh), use another folder (--data DIR), or start it as it is (./meridian up).");
         }
     }
 }

@@ -77,6 +77,13 @@ public record LocalCluster(Path folder, Disk disk, boolean filesAreOurs, List<Lo
         return nodes.isEmpty();
     }
 
+    List<String> regions() {
+        return nodes.stream()
+                .map(node -> node.config().node().region())
+                .distinct()
+                .toList();
+    }
+
     public List<LocalNode> running() {
         return nodes.stream().filter(LocalNode::isRunning).toList();
     }

@@ -11,21 +11,27 @@ import picocli.CommandLine.Parameters;
 /** Simulates a region failure with local nodes. */
 public abstract class RegionCommand extends LocalCommand implements Runnable {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
+    private static final String DOWN = "is down until ./meridian up restarts it.";
 
     @Parameters(paramLabel = "REGION", description = "The region's name.")
-    private String region = "";
+    String region = "";
 
     /** Returns a description of the region's new state. */
     abstract String play(List<LocalNode> inside, List<LocalNode> outside);
 
     @Override
     public void run() {
-        List<LocalNode> all = cluster.cluster().nodes();
+        LocalCluster local = cluster.cluster();
+        List<LocalNode> all = local.nodes();
         List<LocalNode> inside = all.stream()
                 .filter(node -> node.config().node().region().equals(region))
                 .toList();
         if (inside.isEmpty()) {
-            throw new Failure("No node of this machine is in " + region + ".");
+            throw new Failure(
+                    all.isEmpty()
+                            ? "There is no local cluster: start one with ./meridian up."
+                            : "The local cluster has no node in " + region + ". Its regions are: "
+                                    + String.join(", ", local.regions()) + ".");
         }
         screen.remark(region + " "
                 + play(
@@ -61,6 +67,9 @@ public abstract class RegionCommand extends LocalCommand implements Runnable {
     public static final class Cut extends RegionCommand {
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
+            if (inside.stream().noneMatch(LocalNode::isRunning)) {
+                throw new Failure("No node runs in " + region + ": start the cluster with ./meridian up.");
+            }
             shape(inside, outside, true);
             return "is cut off; its nodes and their clients keep running.";
         }
@@ -74,7 +83,7 @@ public abstract class RegionCommand extends LocalCommand implements Runnable {
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
             shape(inside, outside, false);
-            return "is connected again.";
+            return inside.stream().anyMatch(LocalNode::isRunning) ? "is connected again." : DOWN;
         }
     }
 
@@ -89,7 +98,7 @@ public abstract class RegionCommand extends LocalCommand implements Runnable {
                     inside.stream().flatMap(node -> node.process().stream()).toList();
             processes.forEach(ProcessHandle::destroyForcibly);
             processes.forEach(process -> process.onExit().join());
-            return "is down until ./meridian up restarts it.";
+            return DOWN;
         }
     }
 }

@@ -98,7 +98,8 @@ public final class UpCommand extends LocalCommand implements Callable<Integer> {
 
     private LocalCluster resize(LocalCluster found, int size) {
         if (foreground || rejoin != null || cluster.config().isPresent()) {
-            throw new Failure("A running cluster cannot be resized together with --foreground, --rejoin or --config.");
+            throw new Failure(
+                    "A running cluster cannot be resized together with --foreground, --rejoin or --config. To start over without its data: ./meridian down, and add --fresh.");
         }
         // Kafka and spaces would refuse only after the third node has been removed.
         if (size < Math.min(ClusterPlan.NODES_DEFAULT, found.nodes().size())) {

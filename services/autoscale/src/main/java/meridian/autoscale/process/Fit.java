@@ -22,6 +22,12 @@ public final class Fit {
         this.isEnabled = nodes.stream().anyMatch(node -> node.instances() > 0);
     }
 
+    /** Returns the problem of a region in which no node has the process driver. */
+    public static String disabledIn(String region) {
+        return "no node in the region " + region
+                + " runs programs: set autoscale.process.enabled in the nodes' configuration, and restart them";
+    }
+
     /** Takes the capacity for a target that already runs, as far as there is any. */
     public void reserve(Target target) {
         if (target.workload() instanceof ProcessSpec spec) {
@@ -36,10 +42,7 @@ public final class Fit {
      */
     public Optional<String> problem(List<Target> targets, Map<String, ProcessSpec> runs) {
         if (!isEnabled) {
-            return Optional.of(
-                    free.isEmpty()
-                            ? "the cluster has no node in " + region
-                            : "no node in " + region + " has autoscale.process.enabled");
+            return Optional.of(free.isEmpty() ? "the cluster has no node in " + region : disabledIn(region));
         }
         List<Target> largestFirst = targets.stream()
                 .sorted(Comparator.comparingLong(each -> -needOf(each).memoryBytes()))

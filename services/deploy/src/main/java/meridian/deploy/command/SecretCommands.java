@@ -95,7 +95,7 @@ public final class SecretCommands {
             if (!restarts
                     && Stream.of(ApplicationApi.LIST.send(cluster))
                             .noneMatch(each -> each.name().equals(application))) {
-                screen.remark("There is no application \"" + application + "\" yet.");
+                screen.remark("There is no application \"" + application + "\" yet; the secret is kept for it.");
             }
             if (restarts && !waiting.isSkipped()) {
                 var _ = waiting.follow(

@@ -122,9 +122,13 @@ class ConsumeCommand extends BaseCommand implements Callable<Integer> {
                 .map(each -> new TopicPartition(each.topic(), each.partition()))
                 .toList();
         if (partitions.isEmpty()) {
-            throw new Failure("There is no topic " + topic + ". Create it: ./meridian kafka topic create " + topic);
+            throw missing(topic);
         }
         consumer.assign(partitions);
+    }
+
+    static Failure missing(String topic) {
+        return new Failure("There is no topic " + topic + ". Create it: ./meridian kafka topic create " + topic);
     }
 
     private static boolean isAtEnd(KafkaConsumer<String, String> consumer) {

@@ -4,14 +4,19 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import meridian.command.BaseCommand;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -30,6 +35,9 @@ import picocli.CommandLine.Parameters;
             "  meridian kafka topic produce orders --key-separator : < orders.txt"
         })
 final class ProduceCommand extends BaseCommand implements Callable<Integer> {
+    private static final int LOOKUPS = 20;
+    private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(250);
+
     @Mixin
     private final KafkaOptions connection = new KafkaOptions(context.remote(), disk);
 
@@ -48,6 +56,7 @@ final class ProduceCommand extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         Map<String, Object> settings = connection.settings();
+        requireTopic(settings);
         settings.put("linger.ms", "5");
         AtomicReference<@Nullable Exception> error = new AtomicReference<>();
         try (KafkaProducer<String, String> producer =
@@ -64,6 +73,20 @@ final class ProduceCommand extends BaseCommand implements Callable<Integer> {
             throw new Failure("Not all messages were acknowledged: " + problem.getMessage(), problem);
         }
         return ExitCode.OK;
+    }
+
+    /** A producer would wait a minute for a missing topic. One that is being created appears much sooner. */
+    private void requireTopic(Map<String, Object> settings) {
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            for (int lookups = 1; consumer.partitionsFor(topic).isEmpty(); lookups++) {
+                if (lookups == LOOKUPS) {
+                    throw ConsumeCommand.missing(topic);
+                }
+                LockSupport.parkNanos(LOOKUP_INTERVAL.toNanos());
+            }
+        } catch (KafkaException e) {
+            throw new Failure(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private ProducerRecord<String, String> message(String line) {
