@@ -108,7 +108,7 @@ class ApplyTest {
                         "line 12: buckets.taken.survive: is region in the cluster",
                         "line 13: buckets.NO",
                         "line 17: gateway",
-                        "line 19: scale.web: process: no node in us",
+                        "line 19: scale.web: process: no node in the region us",
                         "line 20: role");
         assertThat(commands.done("space list")).doesNotContain("valid");
         assertThat(commands.fails("export wrong")).contains("There is no application");

@@ -17,8 +17,9 @@ class LaunchScriptTest {
     private String arenasOf(String variables, String arguments) throws IOException {
         Path java = Files.writeString(folder.resolve("java"), "#!/bin/sh\necho \"${MALLOC_ARENA_MAX-unlimited}\"\n");
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwx------"));
-        String script = "unset MALLOC_ARENA_MAX; export java=%s %s; set -- %s; . src/main/launch/launch.sh";
-        Process shell = new ProcessBuilder("sh", "-c", script.formatted(java, variables, arguments)).start();
+        String script = "unset MALLOC_ARENA_MAX; export java=%s %s; set -- %s; . src/main/launch/launch.sh"
+                .formatted(java, variables, arguments);
+        Process shell = new ProcessBuilder("sh", "-c", script).start();
         try (var output = shell.inputReader()) {
             return String.valueOf(output.readLine());
         }
