@@ -39,7 +39,7 @@ public final class Waiting {
                     throw e;
                 }
                 if (isFirst) {
-                    screen.remark(e.getMessage() + " Trying again.");
+                    screen.remark("Trying again after an error: " + e.getMessage());
                 }
                 LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
             }

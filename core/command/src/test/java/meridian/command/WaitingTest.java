@@ -48,7 +48,7 @@ class WaitingTest {
                 new Failure("The node did not respond.", new SocketTimeoutException()));
 
         assertThat(follow(state)).isEqualTo("done");
-        assertThat(errors.toString().lines()).containsExactly("The error is UNAVAILABLE. Trying again.");
+        assertThat(errors.toString().lines()).containsExactly("Trying again after an error: The error is UNAVAILABLE.");
     }
 
     @Test
