@@ -71,7 +71,8 @@ public final class AccessControl {
      * @param name may be empty if the secret is a token
      * @param secret a password or a token
      * @param host the client's IP address, by which failed logins are counted
-     * @return empty if the login failed
+     * @return empty if the credentials are refused. It fails if this node cannot check them now. The client must not be told
+     *     then that they are wrong, since many clients do not try again after that.
      */
     public CompletableFuture<Optional<Caller>> login(String name, String secret, String host) {
         Accounts accounts = store.store().accounts();
@@ -102,8 +103,8 @@ public final class AccessControl {
     }
 
     private CompletableFuture<Optional<Caller>> identify(Reply<String> login, String name) {
-        if (login instanceof Reply.Done<String>(String token, Reply.Header _)) {
-            return store.store().accounts().identify(token).thenApply(reply -> valid(reply, name));
+        if (Callers.decided(login) instanceof Reply.Done<String>(String token, Reply.Header _)) {
+            return store.store().accounts().identify(token).thenApply(reply -> valid(Callers.decided(reply), name));
         }
         boolean disabled = login instanceof Reply.Refused<String>(StoreError error)
                 && error.equals(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));

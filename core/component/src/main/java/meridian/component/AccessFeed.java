@@ -10,6 +10,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.SerialTask;
 import meridian.server.PipeRpc;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,17 +83,28 @@ public final class AccessFeed {
     private Bytes login(RemoteAccess.Login login) throws InterruptedException, ExecutionException {
         // No token of the cluster contains a dot, and every JWT does.
         String secret = login.name().isEmpty() && login.secret().contains(".")
-                ? node.services()
-                        .find(SingleSignOn.class)
-                        .map(service ->
-                                service.exchange(login.secret(), login.host()).secret())
-                        .orElse("")
+                ? exchange(login).orElse("")
                 : login.secret();
         Optional<Caller> caller =
                 node.access().login(login.name(), secret, login.host()).get();
         // The child must know the user before the user's first request.
         send();
         return caller.map(AccessFeed::encode).orElse(Bytes.EMPTY);
+    }
+
+    /** Returns a token of the cluster for an identity token, unless that is refused. It throws if that cannot be checked now. */
+    private Optional<String> exchange(RemoteAccess.Login login) {
+        try {
+            return node.services()
+                    .find(SingleSignOn.class)
+                    .map(service ->
+                            service.exchange(login.secret(), login.host()).secret());
+        } catch (Refusal refusal) {
+            if (refusal.code() == Refusal.Code.UNAVAILABLE) {
+                throw refusal;
+            }
+            return Optional.empty();
+        }
     }
 
     /** For {@link RemoteAccess#decode}. */

@@ -3,11 +3,14 @@ package meridian.component;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Caller;
+import meridian.server.Refusal;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 
 /** Identifies the caller for all protocols: each carries the token differently, but it is validated the same way. */
 public record Callers(Accounts accounts) {
+    public static final String NOT_CHECKED = "This node cannot check the credentials now.";
+
     /**
      * Refused if the token is invalid; usually completes immediately.
      *
@@ -27,5 +30,21 @@ public record Callers(Accounts accounts) {
                                     .orElse(caller)));
         }
         return CompletableFuture.completedFuture(new Reply.Done<>(known, Reply.Header.NONE));
+    }
+
+    /** Like {@link #identify}, with {@link Caller#UNAUTHENTICATED} for an invalid token. It fails with a {@link Refusal} if the token cannot be checked. */
+    public CompletableFuture<Caller> authenticate(
+            Optional<String> token, Optional<String> certified, Caller otherwise) {
+        return identify(token, certified, otherwise)
+                .thenApply(reply ->
+                        decided(reply) instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED);
+    }
+
+    /** Returns the reply if it accepts or refuses the credentials, and otherwise throws. */
+    static <T> Reply<T> decided(Reply<T> reply) {
+        if (reply instanceof Reply.NotApplied<T> || reply instanceof Reply.Unknown<T>) {
+            throw new Refusal(Refusal.Code.UNAVAILABLE, NOT_CHECKED);
+        }
+        return reply;
     }
 }

@@ -95,7 +95,7 @@ public final class RemoteAccess {
         return Optional.of(diskRefusal).filter(text -> !text.isEmpty());
     }
 
-    /** Logs in like {@link AccessControl#login}, or with a workload's identity token and no name. It fails if that is refused, or the node does not respond. */
+    /** Logs in like {@link AccessControl#login}, or with a workload's identity token and no name. It also fails if the node does not respond. */
     public CompletableFuture<Optional<Caller>> login(String name, String secret, String host) {
         return node.call(LOGIN, new Login(name, secret, host))
                 .orTimeout(LOGIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)

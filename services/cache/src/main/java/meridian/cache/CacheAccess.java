@@ -21,6 +21,7 @@ import meridian.cache.engine.ClientOrigin;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.component.AccessControl;
+import meridian.component.Callers;
 
 /** Applies the cluster's users and roles to Redis commands. */
 final class CacheAccess implements AccessRules {
@@ -135,11 +136,13 @@ final class CacheAccess implements AccessRules {
     }
 
     @Override
-    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
+    public void login(Client client, String user, String secret, Consumer<Caller> accepted, Consumer<String> failed) {
         String address = client.outlet().origin().address();
         access.login(user, secret, address.substring(0, Math.max(0, address.lastIndexOf(':'))))
-                .exceptionally(_ -> Optional.empty())
-                .thenAccept(caller -> client.outlet().later(0, () -> result.accept(caller)));
+                .<Runnable>thenApply(
+                        caller -> () -> caller.ifPresentOrElse(accepted, () -> failed.accept(WRONG_PASSWORD)))
+                .exceptionally(_ -> () -> failed.accept("TRYAGAIN " + Callers.NOT_CHECKED))
+                .thenAccept(reply -> client.outlet().later(0, reply));
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.cache.cli.RespClient;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.Command;
@@ -259,6 +260,21 @@ class AccessControlTest {
                     .join();
             assertClosed(client);
             assertThat(later.request("auth", token)).asString().startsWith("-WRONGPASS");
+        }
+    }
+
+    /** More clients log in at once than {@code access.hashing-waiting-max} allows, as they do after a restart. */
+    @Test
+    void a_password_that_cannot_be_checked_is_not_reported_as_wrong() {
+        List<RespClient> clients =
+                Stream.generate(() -> nodes.client(0)).limit(200).toList();
+        try {
+            clients.forEach(client -> client.send("auth", "anna", "secret"));
+            assertThat(clients)
+                    .map(client -> client.read().toString().split(" ", -1)[0])
+                    .containsOnly("+OK", "-TRYAGAIN");
+        } finally {
+            clients.forEach(RespClient::close);
         }
     }
 

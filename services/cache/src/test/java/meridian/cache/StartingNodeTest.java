@@ -45,8 +45,9 @@ class StartingNodeTest {
         }
 
         @Override
-        public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
-            result.accept(Optional.empty());
+        public void login(
+                Client client, String user, String secret, Consumer<Caller> accepted, Consumer<String> failed) {
+            failed.accept(WRONG_PASSWORD);
         }
     }
 

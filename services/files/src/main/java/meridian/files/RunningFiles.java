@@ -219,10 +219,12 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     @Override
-    public void catchUp() {
-        if (lookUps.tryAcquire()) {
-            first.catchUp().whenComplete((_, _) -> lookUps.release()).join();
-        }
+    public boolean catchUp() {
+        return lookUps.tryAcquire()
+                && node.access()
+                        .catchUp()
+                        .whenComplete((_, _) -> lookUps.release())
+                        .join();
     }
 
     @Override

@@ -58,7 +58,7 @@ class FilesContractTest extends ComponentContract {
                         Bytes.utf8(value).array());
                 String body = Bytes.wrap(response.bytes()).toUtf8();
                 if (response.status() != 200) {
-                    throw new IllegalStateException(body);
+                    throw new IllegalStateException(body.replaceAll("<RequestId>.*", ""));
                 }
             }
 

@@ -328,7 +328,9 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
     }
 
     @Override
-    public void catchUp() {}
+    public boolean catchUp() {
+        return true;
+    }
 
     @Override
     public void close() {

@@ -23,6 +23,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
 import meridian.cluster.SystemState;
+import meridian.component.Callers;
 import meridian.component.Formats;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
@@ -35,7 +36,6 @@ import meridian.server.HttpServer;
 import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
-import meridian.store.Reply;
 
 /** Appends the JSON of {@code POST /PIPELINE/SOURCE} to the source's topic, whether or not its worker runs. */
 final class Webhooks implements HttpServer.Handler {
@@ -79,9 +79,11 @@ final class Webhooks implements HttpServer.Handler {
         boolean local = resources.config().port().isOpen() || new Address(request.from(), 0).isLoopback();
         return node.access()
                 .callers()
-                .identify(token, Optional.empty(), local ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
-                .thenCompose(reply -> {
-                    Caller caller = reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED;
+                .authenticate(token, Optional.empty(), local ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
+                .handle((caller, failure) -> {
+                    if (failure != null) {
+                        return CompletableFuture.completedFuture(unavailable(Callers.NOT_CHECKED));
+                    }
                     Authorizer user = node.access().authorizer(caller);
                     if (!Permissions.may(user, Permissions.FLOW, Permission.Action.WRITE, path.group(1))) {
                         node.audit()
@@ -98,7 +100,8 @@ final class Webhooks implements HttpServer.Handler {
                     }
                     authenticated.run();
                     return admit(path.group(1), path.group(2), request.body());
-                });
+                })
+                .thenCompose(response -> response);
     }
 
     private CompletableFuture<AdminResponse> admit(String pipeline, String source, Bytes body) {
@@ -112,13 +115,15 @@ final class Webhooks implements HttpServer.Handler {
             } catch (HttpException e) {
                 return e.response();
             } catch (Refusal | SystemState.Unavailable e) {
-                return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()))
-                        .response()
-                        .with("retry-after", "1");
+                return unavailable(String.valueOf(e.getMessage()));
             } finally {
                 pendingBytes.release(cost);
             }
         });
+    }
+
+    private static AdminResponse unavailable(String message) {
+        return new HttpException(AdminResponse.UNAVAILABLE, message).response().with("retry-after", "1");
     }
 
     private AdminResponse append(String pipeline, String source, Bytes body) {

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Access;
@@ -149,10 +150,8 @@ public final class BrokerMain implements BrokerContext {
     }
 
     @Override
-    public Optional<Caller> login(String name, String secret, String host) {
-        return access.login(name, secret, host)
-                .exceptionally(_ -> Optional.empty())
-                .join();
+    public CompletableFuture<Optional<Caller>> login(String name, String secret, String host) {
+        return access.login(name, secret, host);
     }
 
     @Override

@@ -270,6 +270,40 @@ public abstract class ComponentContract {
         }
     }
 
+    /** Many clients give up for good when their credentials are refused, but retry after any other error. */
+    @Test
+    @Tag("long")
+    protected void a_token_that_cannot_be_checked_is_not_reported_as_wrong() {
+        ClusterCommands commands = commands();
+        commands.enableAccessControl(grants().toArray(String[]::new));
+        try {
+            String revoked = commands.done("token create --user anna").strip();
+            commands.done("token revoke " + revoked.split("_", -1)[1] + " --user anna");
+            String refusal = await("a login to fail", () -> errorOfLogin(2, revoked), error -> !error.isEmpty());
+            assertThat(errorOfLogin(2, revoked)).as("the second refusal").isEqualTo(refusal);
+
+            cluster().cut(2);
+            await(true, () -> cluster().node(2).store().group().leader().isEmpty());
+            String token = commands.done("token create --user anna").strip();
+            assertThat(errorOfLogin(2, token)).isNotEqualTo(refusal);
+
+            cluster().heal(2);
+            await("", () -> errorOfLogin(2, token));
+        } finally {
+            cluster().heal(2);
+            commands.disableAccessControl();
+        }
+        awaitReplication();
+    }
+
+    private String errorOfLogin(int node, String token) {
+        try (Client client = connect(port(node), Optional.of(token))) {
+            return errorOfWrite(client);
+        } catch (RuntimeException | AssertionError e) {
+            return e.toString();
+        }
+    }
+
     private String errorOfWrite(Client client) {
         return Objects.toString(Assertions.catchThrowable(() -> write(client, "authenticated")), "");
     }

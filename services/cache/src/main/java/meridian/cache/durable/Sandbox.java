@@ -114,7 +114,7 @@ final class Sandbox implements AccessRules {
     }
 
     @Override
-    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> response) {
-        response.accept(Optional.empty());
+    public void login(Client client, String user, String secret, Consumer<Caller> accepted, Consumer<String> failed) {
+        failed.accept(WRONG_PASSWORD);
     }
 }

@@ -7,6 +7,8 @@ import meridian.base.Bytes;
 
 /** Authenticates clients and authorizes their commands. The shard's thread calls it, so it must not block. */
 public interface AccessRules {
+    String WRONG_PASSWORD = "WRONGPASS invalid username-password pair or user is disabled.";
+
     /** Allows everything. */
     AccessRules NONE = new AccessRules() {
         @Override
@@ -20,8 +22,9 @@ public interface AccessRules {
         }
 
         @Override
-        public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
-            result.accept(Optional.of(user.isEmpty() ? Caller.ANONYMOUS : new Caller.Certified(user)));
+        public void login(
+                Client client, String user, String secret, Consumer<Caller> accepted, Consumer<String> failed) {
+            accepted.accept(user.isEmpty() ? Caller.ANONYMOUS : new Caller.Certified(user));
         }
     };
 
@@ -49,8 +52,8 @@ public interface AccessRules {
     /** @param local whether the client is on the same machine */
     boolean isUnauthenticated(Caller caller, boolean local);
 
-    /** @param result gets the caller, or nothing if the login failed; called on the shard's thread, now or later */
-    void login(Client client, String user, String secret, Consumer<Optional<Caller>> result);
+    /** Passes the caller or the error reply to one of the callbacks, on the shard's thread, now or later. */
+    void login(Client client, String user, String secret, Consumer<Caller> accepted, Consumer<String> failed);
 
     /** Returns true once after each change that can affect connected clients. */
     default boolean pollChange() {

@@ -395,14 +395,11 @@ public final class Call {
                         client,
                         user,
                         secret,
-                        known -> goOn.accept(response -> {
-                            if (known.isPresent()) {
-                                client.setCaller(known.get());
-                                welcome.accept(client.reply());
-                            } else {
-                                response.error("WRONGPASS invalid username-password pair or user is disabled.");
-                            }
-                        }));
+                        caller -> goOn.accept(_ -> {
+                            client.setCaller(caller);
+                            welcome.accept(client.reply());
+                        }),
+                        error -> goOn.accept(response -> response.error(error)));
     }
 
     /**

@@ -171,6 +171,10 @@ class GatewayContractTest extends ComponentContract {
         awaitReplication();
     }
 
+    /** This does not apply: the gateway never waits for the cluster, and decides each request by the tokens that its node knows. */
+    @Override
+    protected void a_token_that_cannot_be_checked_is_not_reported_as_wrong() {}
+
     /** Its ports are in the stored configuration, so they can also be taken when that changes. */
     @Test
     @Override

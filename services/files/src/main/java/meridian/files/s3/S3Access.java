@@ -22,6 +22,7 @@ import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.component.Buckets;
+import meridian.component.Callers;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
@@ -50,8 +51,8 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         /** Returns this node's possibly stale view. */
         Access known();
 
-        /** Waits briefly until this node has applied all changes. */
-        void catchUp();
+        /** Waits briefly until this node has applied all changes, and returns whether it has. */
+        boolean catchUp();
     }
 
     S3Request.Signed identify(S3Request request) {
@@ -188,7 +189,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
 
     private Access.Token token(String id) {
         if (users.known().token(id).isEmpty()) {
-            users.catchUp();
+            S3Error.ServiceUnavailable.unless(users.catchUp(), Callers.NOT_CHECKED);
         }
         return users.known()
                 .token(id)

@@ -183,8 +183,14 @@ public final class ClientGuard {
         }
 
         Optional<Caller> login(String name, String secret) {
-            Optional<Caller> caller =
-                    context.login(name, secret, channel.socketAddress().getHostAddress());
+            Optional<Caller> caller = context.login(
+                            name, secret, channel.socketAddress().getHostAddress())
+                    .exceptionally(_ -> {
+                        // SASL has no temporary error. Clients give up after a refusal, but retry after a disconnect.
+                        disconnect();
+                        return Optional.empty();
+                    })
+                    .join();
             caller.ifPresent(each -> loggedIn = each);
             caller.ifPresent(this::trustIfPermitted);
             return caller;

@@ -3,6 +3,7 @@ package meridian.kafka.security;
 import java.net.InetAddress;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import meridian.access.Access;
 import meridian.access.AuditEntry;
@@ -34,8 +35,8 @@ public interface BrokerContext {
         return Authorizer.at(unixMillis(), access(), caller);
     }
 
-    /** @param secret a password or a token */
-    Optional<Caller> login(String name, String secret, String host);
+    /** See {@link meridian.component.RemoteAccess#login}. */
+    CompletableFuture<Optional<Caller>> login(String name, String secret, String host);
 
     /** Records an entry in the node's audit log, without blocking. */
     void audit(AuditEntry entry);

@@ -203,13 +203,16 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements P
         pauseUntil(broker.node()
                 .access()
                 .login(given.user(), given.secret(), arrival.address().host())
-                .exceptionally(_ -> Optional.empty())
-                .thenCompose(user -> broker.flow().submit(() -> {
-                    if (state == State.NEW) {
+                .handle((user, failure) -> broker.flow().submit(() -> {
+                    if (failure != null) {
+                        // Clients stop reconnecting after repeated authorization errors.
+                        close();
+                    } else if (state == State.NEW) {
                         open(user.orElse(Caller.UNAUTHENTICATED), given.user());
                         confirm();
                     }
-                })));
+                }))
+                .thenCompose(done -> done));
     }
 
     private void open(Caller user, String claimedName) {

@@ -1,6 +1,7 @@
 package meridian.postgres.proxy;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import meridian.access.AccessProblem;
 import meridian.access.AuditEntry;
@@ -44,16 +45,19 @@ record Logins(NodeContext node, PortConfig port) {
     /** Checks a client's credentials, and returns its identity. It blocks. */
     Caller authenticate(Handshake.Hello hello, Optional<String> password) {
         SqlState.INVALID_AUTHORIZATION.unless(!hello.user().isEmpty(), "no user name specified in startup packet");
-        Caller caller = password.flatMap(secret -> node.access()
+        CompletableFuture<Optional<Caller>> login = password.map(secret -> node.access()
                         .login(hello.user(), secret, hello.address().getHostAddress())
-                        .completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join())
+                        .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+        Caller caller = login.exceptionally(_ -> Optional.empty())
+                .join()
                 .filter(found -> !found.equals(Caller.ANONYMOUS))
                 .orElseGet(() -> withoutPassword(hello));
         if (node.access().authorizer(caller).login().isPresent()) {
             SqlState.CANNOT_CONNECT_NOW.unless(
-                    node.store().group().leader().isPresent(),
-                    "this node cannot check a password without the cluster's majority: use a token");
+                    !login.isCompletedExceptionally(),
+                    "this node cannot check the password now, because it is busy or cannot reach the cluster's"
+                            + " majority: try again, or use a token");
             throw audited(
                     hello,
                     password.isPresent()

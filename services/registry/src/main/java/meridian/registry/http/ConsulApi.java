@@ -24,7 +24,6 @@ import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
 import meridian.server.PortConfig;
-import meridian.store.Reply;
 
 /** Consul's HTTP API: authenticates a request on its event loop, and passes it to its route. */
 public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
@@ -185,11 +184,8 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
                             .or(() -> request.certified().map(Caller.Certified::new))
                             .orElse(withoutLogin));
         }
-        CompletableFuture<Caller> caller = registry.node()
-                .access()
-                .callers()
-                .identify(token, request.certified(), withoutLogin)
-                .thenApply(reply -> reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED);
+        CompletableFuture<Caller> caller =
+                registry.node().access().callers().authenticate(token, request.certified(), withoutLogin);
         if (caller.isDone()) {
             return caller;
         }

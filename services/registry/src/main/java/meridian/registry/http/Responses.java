@@ -19,6 +19,7 @@ import meridian.base.Bytes;
 import meridian.registry.catalog.RegistryException;
 import meridian.server.AdminResponse;
 import meridian.server.Json;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 
 /** Serializes responses. Collections are converted element by element, since a tree takes many times the size of its text. */
@@ -38,6 +39,7 @@ final class Responses {
             case CompletionException wrapper
             when wrapper.getCause() != null -> error(Objects.requireNonNull(wrapper.getCause()));
             case RegistryException known -> text(known.status(), known.getMessage());
+            case Refusal refusal -> text(refusal.code().status(), Tasks.messageOf(refusal));
             case TimeoutException _, CancellationException _, RejectedExecutionException _ ->
                 text(AdminResponse.UNAVAILABLE, "The node is starting, stopping or overloaded.");
             default -> {

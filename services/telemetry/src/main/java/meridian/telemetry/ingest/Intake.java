@@ -13,7 +13,6 @@ import meridian.component.api.Denials;
 import meridian.component.api.Releases;
 import meridian.pipeline.WorkerPackage;
 import meridian.server.Refusal;
-import meridian.store.Reply;
 import meridian.telemetry.api.Payload;
 import meridian.telemetry.spec.Tenants;
 
@@ -40,12 +39,8 @@ public record Intake(
     CompletableFuture<String> authorize(Optional<String> token, Optional<String> certified, Optional<String> named) {
         return node.access()
                 .callers()
-                .identify(token, certified, Caller.ANONYMOUS)
-                .thenApply(reply -> {
-                    if (reply instanceof Reply.NotApplied<Caller> || reply instanceof Reply.Unknown<Caller>) {
-                        throw new Refusal(Refusal.Code.UNAVAILABLE, "The token cannot be checked now.");
-                    }
-                    Caller caller = reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED;
+                .authenticate(token, certified, Caller.ANONYMOUS)
+                .thenApply(caller -> {
                     Authorizer user = node.access().authorizer(caller);
                     if (user.login().isPresent()) {
                         throw new Refusal(
