@@ -43,9 +43,10 @@ class SandboxTest {
     }
 
     private Child start(Sandbox sandbox, String script) throws IOException {
-        return sandbox.start(new ProcessBuilder("bash", "-c", script)
-                .directory(home.toFile())
-                .redirectErrorStream(true));
+        ProcessBuilder shell = new ProcessBuilder("bash", "-c", script).directory(home.toFile());
+        // A coverage run sets this variable, and the JVM that starts the script would print it.
+        shell.environment().remove("JAVA_TOOL_OPTIONS");
+        return sandbox.start(shell.redirectErrorStream(true));
     }
 
     private String run(Sandbox sandbox, String script) throws IOException {
