@@ -796,7 +796,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms900m -Xmx2g ${test.jit}</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dio.netty.allocator.type=pooled -Dio.grpc.netty.useCustomAllocator=false -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms900m -Xmx2g ${test.jit}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- A deadlock ignores a test's own time limit. This ends it, with a thread dump in surefire-reports. -->
           <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
