@@ -128,8 +128,9 @@ class WatchTest {
         assertThat(canceled.getWatchId()).isEqualTo(1);
         assertThat(canceled.getCanceled()).isTrue();
         put("a", "1");
-        put("a", "2");
         assertThat(stream.next().getWatchId()).isEqualTo(2);
+        // It is written only now, since one response may have the events of several writes.
+        put("a", "2");
         assertThat(stream.next().getWatchId()).isEqualTo(2);
     }
 
