@@ -39,6 +39,8 @@ class RegionImpactTest {
                     "eu +cache +stops .*depends on space default",
                     "eu +registry writes +stops",
                     "us +service web +stops +none");
+            // The space of the buckets is new, and may still be electing its leader.
+            commands.done("status --wait 120");
             assertThat(commands.done("doctor")).contains("if region us fails", "Would stop: service web.");
 
             commands.enableAccessControl("read photos/ --prefix --on files");
