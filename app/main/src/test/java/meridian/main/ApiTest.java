@@ -22,9 +22,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.access.AccessKey;
+import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.ApiCall;
 import meridian.command.PasswordSource;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
 import meridian.server.HttpCall;
 import meridian.server.Json;
 import meridian.server.Tasks;
@@ -185,6 +189,24 @@ class ApiTest {
                 .contains("spaces")
                 .doesNotContain(SECRET);
         assertThat(send(root, "GET spaces", "").body.toString()).contains(SECRET);
+    }
+
+    @Test
+    void each_protocol_names_all_its_variables_that_have_a_credential() {
+        String key = AccessKey.of(anna).secret();
+        List<String> found = new ArrayList<>();
+        for (Component<?> component : Components.ALL) {
+            component.protocol().ifPresent(protocol -> {
+                Map<String, String> variables = protocol.environment(new ClientProtocol.Target(
+                        List.of(new Address("127.0.0.1", cluster.port(0, component.name()))),
+                        Optional.empty(),
+                        Optional.of(new ClientProtocol.Login("anna", anna))));
+                variables.values().removeIf(value -> !value.contains(anna) && !value.contains(key));
+                assertThat(variables.keySet()).allMatch(protocol.credentialVariables()::contains);
+                found.addAll(variables.keySet());
+            });
+        }
+        assertThat(found).contains("REDIS_URL", "PGPASSWORD", "AWS_SECRET_ACCESS_KEY");
     }
 
     @Test

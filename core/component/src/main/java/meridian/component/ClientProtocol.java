@@ -1,11 +1,13 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import meridian.base.Address;
 import meridian.command.Remote;
@@ -35,6 +37,18 @@ public interface ClientProtocol {
                 .forEach((name, value) ->
                         all.put(name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT), value));
         return all;
+    }
+
+    /** Returns the names in its {@link #environment} that have a credential. By default they are those that change with the token. */
+    default Set<String> credentialVariables() {
+        Function<String, Map<String, String>> withToken = token -> environment(new Target(
+                List.of(new Address("localhost", 1)),
+                Optional.empty(),
+                Optional.of(new Login("user", token)),
+                Optional.of("application")));
+        Map<String, String> changed = new HashMap<>(withToken.apply("one"));
+        changed.entrySet().removeAll(withToken.apply("another").entrySet());
+        return changed.keySet();
     }
 
     /** Returns whether {@code meridian dev} leaves it idle until its first use. */

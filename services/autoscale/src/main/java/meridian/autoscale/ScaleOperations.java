@@ -17,6 +17,7 @@ import meridian.access.Authorizer;
 import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.autoscale.policy.Policy;
+import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Fit;
 import meridian.autoscale.process.InstanceLogs;
 import meridian.autoscale.spec.FileErrors;
@@ -50,7 +51,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
 
     private final NodeContext node;
     private final ScaleState state;
-    private final InstanceLogs logs;
+    private final Agent agent;
     private final Controllers controllers;
     private final int targetsMax;
     private final Rpc<Boolean, Abilities> abilities;
@@ -60,7 +61,7 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
     ScaleOperations(Resources resources, Controllers controllers, AutoscaleConfig config) {
         this.node = resources.node();
         this.state = resources.state();
-        this.logs = resources.agent().logs();
+        this.agent = resources.agent();
         this.controllers = controllers;
         this.targetsMax = config.targetsMax();
         this.abilities = node.cluster()
@@ -198,6 +199,9 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 target.workload().driver(),
                 "the driver cannot be changed; delete the target first");
 
+        if (target.workload() instanceof ProcessSpec process) {
+            agent.requireNoCredentials(process.command(), process);
+        }
         String user = target.workload() instanceof ProcessSpec process ? process.account() : null;
         if (user != null) {
             Access access = node.access().state();
@@ -394,8 +398,8 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
         if (!(find(request, Action.READ, tail.name()).target().workload() instanceof ProcessSpec)) {
             throw new Refusal("Only the process driver keeps logs.");
         }
-        return logs.read(
-                        new InstanceLogs.Query(tail.name(), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
+        return agent.logs()
+                .read(new InstanceLogs.Query(tail.name(), "", 0, Objects.requireNonNullElse(tail.lines(), LOG_LINES)))
                 .toArray(String[]::new);
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
+import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Containers;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.component.ServiceRoutes;
@@ -31,6 +32,13 @@ record ReleaseChecks(Parts parts, Request request, String application) {
             problems.addAll(denials(current, next));
         }
         next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
+        Agent agent = parts.targets().agent();
+        for (ProcessSpec process : next.processes().values()) {
+            attempt(problems, () -> agent.requireNoCredentials(process.command(), process));
+        }
+        for (Service service : next.services().values()) {
+            attempt(problems, () -> agent.requireNoCredentials(service.before(), service.process()));
+        }
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import meridian.access.AccessKey;
@@ -51,6 +52,12 @@ final class S3Protocol implements ClientProtocol {
                 .ifPresent(tls -> variables.put(
                         "AWS_CA_BUNDLE", tls.authorities().toAbsolutePath().toString()));
         return variables;
+    }
+
+    /** Only a node can derive the key from a token. */
+    @Override
+    public Set<String> credentialVariables() {
+        return Set.of("AWS_SECRET_ACCESS_KEY", "SPRING_CLOUD_AWS_CREDENTIALS_SECRETKEY");
     }
 
     private static S3Client client(String endpoint, Optional<Remote.ClientTls> tls) {

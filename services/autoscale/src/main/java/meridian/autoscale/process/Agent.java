@@ -120,6 +120,19 @@ public final class Agent implements AutoCloseable {
         return config.user();
     }
 
+    /** Refuses a command that would contain a secret of the process, or a credential of its account. */
+    public void requireNoCredentials(List<String> command, ProcessSpec spec) {
+        Set<String> credentials = new HashSet<>();
+        if (spec.account() != null) {
+            credentials.addAll(clientVariables.namesOfCredentials());
+        }
+        ProcessSpec.Origin origin = spec.origin();
+        if (origin != null) {
+            credentials.addAll(origin.secrets().keySet());
+        }
+        Expansion.requireNoCredentials(command, spec.env(), credentials);
+    }
+
     /** Returns those of this node's instances and runs. */
     public List<ProcessSpec> specs() {
         return Stream.concat(

@@ -66,6 +66,20 @@ final class ClientVariables {
         return variables;
     }
 
+    /** Returns the names of the variables that have a credential once access control is on. */
+    Set<String> namesOfCredentials() {
+        Set<String> names = new HashSet<>(Set.of(PasswordSource.TOKEN));
+        for (Component<?> component : node.report().components()) {
+            component.protocol().ifPresent(protocol -> names.addAll(protocol.credentialVariables()));
+        }
+        return names;
+    }
+
+    /** Returns the names of the credentials among a process's variables. It has none while access control is off. */
+    Set<String> namesOfCredentialsIn(Map<String, String> variables) {
+        return variables.containsKey(PasswordSource.TOKEN) ? namesOfCredentials() : Set.of();
+    }
+
     /** Returns the token, and the keys that are derived from it. Without a token those are placeholders. */
     static Stream<String> credentialsIn(Map<String, String> variables) {
         return variables.entrySet().stream()

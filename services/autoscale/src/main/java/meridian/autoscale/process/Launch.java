@@ -6,15 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Ticker;
@@ -40,7 +38,6 @@ final class Launch {
     /** The last lines explain a failure, and a busy node may need this long for a full pipe. */
     static final Duration LAST_LINES_TIMEOUT = Duration.ofSeconds(4);
 
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\((\\w+)\\)");
     private static final Set<String> INHERITED = Set.of("PATH", "LANG", "LC_CTYPE", "TZ");
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
@@ -49,7 +46,7 @@ final class Launch {
     private final String container;
     private final Path temporary;
     private final Inputs inputs;
-    private final Map<String, String> variables = new TreeMap<>();
+    private final Map<String, String> assigned;
     private final Redaction redaction;
 
     /** Holds the values that must be fetched from the cluster before the process can start. */
@@ -72,7 +69,8 @@ final class Launch {
         Stream<String> credentials =
                 spec.origin() == null ? Stream.empty() : ClientVariables.credentialsIn(inputs.clientVariables);
         this.redaction = new Redaction(Stream.concat(inputs.secrets.values().stream(), credentials));
-        assignVariables(target, id, port);
+        this.assigned = assignVariables(target, id, port);
+        requireNoCredentialsInCommand();
         if (spec.image().isPresent()) {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
         } else {
@@ -134,7 +132,15 @@ final class Launch {
                 directory, account == null ? Map.of() : agent.clientVariables.of(account, temporary), secrets);
     }
 
-    private void assignVariables(String target, String id, int port) {
+    /** An earlier version has accepted releases that this refuses. */
+    private void requireNoCredentialsInCommand() {
+        Set<String> credentials = new HashSet<>(inputs.secrets.keySet());
+        credentials.addAll(agent.clientVariables.namesOfCredentialsIn(inputs.clientVariables));
+        Expansion.requireNoCredentials(spec.command(), spec.env(), credentials);
+    }
+
+    /** Returns the variables that the node sets, and the secrets. */
+    private Map<String, String> assignVariables(String target, String id, int port) {
         Site site = agent.node.cluster().self();
         Map<String, String> assigned = new HashMap<>(inputs.clientVariables);
         if (port > 0) {
@@ -161,8 +167,7 @@ final class Launch {
                 .flatMap(telemetry -> InstanceLogs.sourceOf(target, id, spec).map(telemetry::variables))
                 .ifPresent(assigned::putAll);
         assigned.putAll(inputs.secrets);
-        variables.putAll(assigned);
-        spec.env().forEach((name, value) -> variables.put(name, substitute(value, assigned)));
+        return assigned;
     }
 
     /** An instance serves clients, so it connects to anything. */
@@ -185,11 +190,9 @@ final class Launch {
 
     /** @param lease see {@link ChildCommand#stoppingItsGroup} */
     ProcessBuilder builder(Optional<Duration> lease) {
-        // All users of the machine can read a command line, so secrets are not substituted there.
-        Map<String, String> visible = new HashMap<>(variables);
-        visible.keySet().removeAll(inputs.secrets.keySet());
-        List<String> words =
-                spec.command().stream().map(word -> substitute(word, visible)).toList();
+        Expansion expanded = Expansion.of(spec, assigned);
+        Map<String, String> variables = expanded.variables();
+        List<String> words = expanded.command();
         ProcessBuilder builder =
                 new ProcessBuilder().directory(new File("/")).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         if (spec.image().isPresent()) {
@@ -223,11 +226,5 @@ final class Launch {
 
     String redact(String line) {
         return redaction.apply(line);
-    }
-
-    /** As in Kubernetes, an unknown variable is left as it is. */
-    private static String substitute(String text, Map<String, String> variables) {
-        return VARIABLE.matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(variables.getOrDefault(found.group(1), found.group())));
     }
 }

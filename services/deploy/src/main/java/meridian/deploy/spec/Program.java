@@ -66,11 +66,7 @@ public final class Program {
         Map<String, Long> secrets = new TreeMap<>();
         fields.values("secrets", VARIABLE, "The secrets that it gets as variables.")
                 .forEach(name -> secrets.put(name, 0L));
-        secrets.keySet()
-                .forEach(name -> fields.check(
-                        command.stream().noneMatch(word -> word.contains("$(" + name + ")")),
-                        "command",
-                        "all users of a machine can read a command line: let the program read the variable " + name));
+
         long memory = fields.optional("memory", Kinds.BYTES, "Its limit, which is reserved on its node.")
                 .orElse(Long.MAX_VALUE);
         fields.check(memory >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
