@@ -120,6 +120,7 @@ final class ApplyPlan {
                 .forEach(name -> removed.add(new ResourceChange<>(
                         handler, name, resource.find(name), Optional.empty(), true, Residency.ANYWHERE)));
         for (Declaration each : declarations) {
+            file.problems().throwIfTooMany();
             List<String> path = ApplicationFile.path(kind, each.name());
             Optional<String> nameProblem = kind.nameProblem(each.name());
             nameProblem.ifPresent(problem -> file.problems().add(path, problem));

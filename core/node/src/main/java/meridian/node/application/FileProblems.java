@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import meridian.server.Refusal;
+import meridian.server.config.ConfigFile;
 import meridian.server.config.InvalidConfigException;
 import meridian.server.config.InvalidConfigException.Problem;
 import meridian.server.config.YamlTree;
@@ -30,6 +31,15 @@ final class FileProblems {
 
     void add(List<String> path, String message) {
         problems.add(Problem.at(file.lineOf(path), String.join(".", path), message));
+    }
+
+    /** Checking a resource is costly, and a file has room for thousands. */
+    void throwIfTooMany() {
+        if (problems.size() >= ConfigFile.PROBLEMS_MAX) {
+            problems.sort(Comparator.comparingInt(Problem::line));
+            problems.add(new Problem(problems.getLast().line(), "", "there may be more problems than these"));
+            throw new InvalidConfigException(problems);
+        }
     }
 
     /**

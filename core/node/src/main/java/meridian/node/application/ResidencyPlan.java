@@ -50,7 +50,7 @@ final class ResidencyPlan {
                         id,
                         label(),
                         false,
-                        ResourceChange.compare(ResidencyKeys.write(current), ResidencyKeys.write(file.residency()))))
+                        ValueDiff.compare(ResidencyKeys.write(current), ResidencyKeys.write(file.residency()))))
                 .filter(_ -> isNeeded());
     }
 

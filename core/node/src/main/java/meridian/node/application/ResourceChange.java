@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.access.Authorizer;
 import meridian.base.Poll;
@@ -24,8 +23,6 @@ import meridian.node.application.ApplicationApi.Application;
 import meridian.node.application.ApplicationApi.Difference;
 import meridian.node.application.ApplicationApi.Verb;
 import meridian.server.Refusal;
-import meridian.server.config.YamlTree;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The difference between a resource and its declaration.
@@ -104,18 +101,8 @@ record ResourceChange<S>(
         return current.isEmpty() ? Verb.CREATE : Verb.UPDATE;
     }
 
-    /** Returns the values that are removed, after a minus, and those that are added, after a plus. */
-    static List<String> compare(Map<String, Object> old, Map<String, Object> next) {
-        List<String> before = flatten(List.of(), old).toList();
-        List<String> after = flatten(List.of(), next).toList();
-        return Stream.concat(
-                        before.stream().filter(line -> !after.contains(line)).map(line -> "- " + line),
-                        after.stream().filter(line -> !before.contains(line)).map(line -> "+ " + line))
-                .toList();
-    }
-
     Stream<Difference> differences() {
-        List<String> values = compare(
+        List<String> values = ValueDiff.compare(
                 current.map(spec -> handler.keys(spec, handler.residencyOf(name)))
                         .orElse(Map.of()),
                 wanted.map(spec -> handler.keys(spec, residency)).orElse(Map.of()));
@@ -124,22 +111,6 @@ record ResourceChange<S>(
                         .filter(_ -> adopts()),
                 Stream.of(new Difference(verb(), id(), label(), deletesData(), values))
                         .filter(_ -> isNeeded()));
-    }
-
-    private static Stream<String> flatten(List<String> path, @Nullable Object value) {
-        return switch (value) {
-            case Map<?, ?> group ->
-                group.entrySet().stream()
-                        .flatMap(each ->
-                                flatten(YamlTree.append(path, each.getKey().toString()), each.getValue()));
-            case List<?> list ->
-                IntStream.range(0, list.size())
-                        .boxed()
-                        .flatMap(i -> flatten(
-                                list.get(i) instanceof Map ? YamlTree.append(path, i.toString()) : path, list.get(i)));
-            case null -> Stream.empty();
-            case Object scalar -> scalar.toString().lines().map(line -> String.join(".", path) + ": " + line);
-        };
     }
 
     Change<S> to(S spec, Application application) {

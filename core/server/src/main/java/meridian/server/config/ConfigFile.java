@@ -41,6 +41,9 @@ public final class ConfigFile implements Fields {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
     private static final int UNTRUSTED_LENGTH_MAX = 64 << 10;
 
+    /** YAML itself has this limit, except for a key that follows a question mark. Paths and messages repeat a key many times. */
+    private static final int UNTRUSTED_KEY_LENGTH_MAX = 1024;
+
     /** Compiled, they take about 10 MiB. */
     private static final int CONFINED_REGEX_SIZE_MAX = 200_000;
 
@@ -134,7 +137,7 @@ public final class ConfigFile implements Fields {
         }
     }
 
-    /** As {@code read} for a text from a client: at most 64 KiB, and without aliases, which can expand it to gigabytes. */
+    /** As {@code read} for a text from a client: at most 64 KiB, with short keys, and without aliases, which can expand it to gigabytes. */
     public static <T> T readUntrusted(String yaml, Part<T> part) {
         return draftUntrusted(yaml, part).orThrow();
     }
@@ -155,7 +158,23 @@ public final class ConfigFile implements Fields {
                 throw invalid(event.getStartMark(), "YAML aliases are not supported");
             }
         }
+        requireShortKeys(root);
         return root;
+    }
+
+    private static void requireShortKeys(Node node) {
+        if (node instanceof SequenceNode sequence) {
+            sequence.getValue().forEach(ConfigFile::requireShortKeys);
+        } else if (node instanceof MappingNode mapping) {
+            for (NodeTuple entry : mapping.getValue()) {
+                if (shown(entry.getKeyNode()).length() > UNTRUSTED_KEY_LENGTH_MAX) {
+                    throw invalid(
+                            entry.getKeyNode().getStartMark(),
+                            "a key has more than " + UNTRUSTED_KEY_LENGTH_MAX + " characters");
+                }
+                requireShortKeys(entry.getValueNode());
+            }
+        }
     }
 
     private static Iterable<Event> events(String yaml) {
