@@ -5,10 +5,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.RequestMemory;
 import meridian.store.KeyValue;
 
 /** One key of a table, whose value is JSON. Reads without a transaction are from the local replica. */
 public final class JsonRow<T> {
+    /** A page is charged only after it has been read, so it is small. */
+    private static final int PAGE_ROWS = 32;
+
+    /** A row is read, and then decoded into objects that take more than its text. */
+    private static final int MEMORY_PER_BYTE = 3;
+
     private final Table table;
     private final Bytes key;
     private final Rpc.Codec<T> codec;
@@ -35,11 +42,13 @@ public final class JsonRow<T> {
         txn.delete(key);
     }
 
-    /** The rows that have this key as their prefix, by suffix. */
+    /** Returns the rows that have this key as their prefix, by suffix. They are charged to the current request. */
     public Map<String, T> below() {
         Map<String, T> rows = new TreeMap<>();
-        table.all(KeyRange.prefix(key))
-                .forEach(row -> rows.put(row.key().toUtf8().substring(key.length()), decode(row)));
+        table.all(KeyRange.prefix(key), PAGE_ROWS).forEach(row -> {
+            RequestMemory.charge((long) MEMORY_PER_BYTE * row.value().length());
+            rows.put(row.key().toUtf8().substring(key.length()), decode(row));
+        });
         return rows;
     }
 

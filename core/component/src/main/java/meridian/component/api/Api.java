@@ -30,7 +30,6 @@ import meridian.component.NodeReport;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
-import meridian.server.Json;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.server.config.InvalidConfigException;
@@ -236,8 +235,11 @@ public final class Api {
             return CompletableFuture.completedFuture(
                     errorOf(refuseLogin(request, login.get())).response());
         }
-        Callable<AdminResponse> call = () -> AdminResponse.json(
-                AdminResponse.OK, Json.tree(found.orElseThrow(Api::noRoute).handle(request, name, http)));
+        Callable<AdminResponse> call = () -> {
+            Object result = found.orElseThrow(Api::noRoute).handle(request, name, http);
+            // A change has happened by now, so its response is not refused.
+            return ResponseBody.of(result, http.method().equals("GET"));
+        };
         if (isPublic) {
             return quotas.runForAddress(http.from(), http.body().length(), call)
                     .exceptionally(failure -> errorOf(failure).response());

@@ -1,15 +1,19 @@
 package meridian.component.api;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.AddressBlock;
 import meridian.server.Refusal;
+import meridian.server.RequestMemory;
 import meridian.server.Tasks;
 
 /**
- * Limits the calls of the {@link Api} that run at a time, by number and by the memory of their requests. One user cannot use up the pool of all
+ * Limits the calls of the {@link Api} that run at a time, by number and by memory. A call is charged for its request when it begins,
+ * and then for what it reports to {@link RequestMemory}. One user cannot use up the pool of all
  * users. Root has a pool of its own, in which one operation cannot use up the share of the others: without access control, every client
  * is root.
  */
@@ -65,19 +69,67 @@ final class CallQuotas {
 
     private final class Pool {
         private final Map<String, Usage> shares = new HashMap<>();
+        private final Set<String> overdrawn = new HashSet<>();
         private Usage total = Usage.NONE;
 
-        <T> CompletableFuture<T> run(String key, int bodyBytes, Callable<T> call, String refusal) {
-            long bytes = RequestBody.memoryOf(bodyBytes);
+        <T> CompletableFuture<T> run(String key, int bodyBytes, Callable<T> work, String refusal) {
+            Call call = new Call(key, RequestBody.memoryOf(bodyBytes), refusal);
             try {
-                charge(key, bytes, refusal);
+                admit(key, call.requestBytes, refusal);
             } catch (Refusal e) {
                 return CompletableFuture.failedFuture(e);
             }
-            return Tasks.supply(call).whenComplete((_, _) -> add(key, -1, -bytes));
+            return Tasks.supply(() -> RequestMemory.chargingTo(call::charge, work))
+                    .whenComplete((_, _) -> call.end());
         }
 
-        private synchronized void charge(String key, long bytes, String refusal) {
+        /**
+         * One call of a share may overdraw it, so that a large result is slow to get in parallel, but never impossible. That call is charged
+         * no further, and so leaves the share to small calls.
+         */
+        private final class Call {
+            private final String key;
+            private final long requestBytes;
+            private final String refusal;
+            private long workBytes;
+            private boolean overdraws;
+
+            Call(String key, long requestBytes, String refusal) {
+                this.key = key;
+                this.requestBytes = requestBytes;
+                this.refusal = refusal;
+            }
+
+            void charge(long bytes) {
+                synchronized (Pool.this) {
+                    if (overdraws) {
+                        return;
+                    }
+                    long ofShare = shares.getOrDefault(key, Usage.NONE).bytes;
+                    if (ofShare + bytes <= bytesMax / SHARES && total.bytes + bytes <= bytesMax) {
+                        add(key, 0, bytes);
+                        workBytes += bytes;
+                    } else if (overdrawn.size() < SHARES && overdrawn.add(key)) {
+                        overdraws = true;
+                        add(key, 0, -workBytes);
+                        workBytes = 0;
+                    } else {
+                        throw new Refusal(Refusal.Code.BUSY, refusal);
+                    }
+                }
+            }
+
+            void end() {
+                synchronized (Pool.this) {
+                    add(key, -1, -requestBytes - workBytes);
+                    if (overdraws) {
+                        overdrawn.remove(key);
+                    }
+                }
+            }
+        }
+
+        private synchronized void admit(String key, long bytes, String refusal) {
             if (shares.getOrDefault(key, Usage.NONE).plus(1, bytes).exceeds(CALLS_MAX / SHARES, bytesMax / SHARES)) {
                 throw new Refusal(Refusal.Code.BUSY, refusal);
             }

@@ -7,8 +7,10 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import meridian.server.RequestMemory;
 import meridian.server.Tasks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,7 @@ class CallQuotasTest {
 
     private final CallQuotas quotas = new CallQuotas(64 << 20);
     private final CountDownLatch end = new CountDownLatch(1);
+    private final Semaphore loaded = new Semaphore(0);
 
     @AfterEach
     void endWatches() {
@@ -28,6 +31,11 @@ class CallQuotasTest {
     private CompletableFuture<String> run(String user, String operation, String json) {
         Callable<String> call = () -> switch (operation) {
             case "watch" -> Boolean.toString(end.await(1, TimeUnit.HOURS));
+            case "load" -> {
+                RequestMemory.charge(Long.parseLong(json) << 20);
+                loaded.release();
+                yield Boolean.toString(end.await(1, TimeUnit.HOURS));
+            }
             case "recurse" -> throw new StackOverflowError("too deep");
             default -> json;
         };
@@ -71,6 +79,28 @@ class CallQuotasTest {
         assertThat(watch("reader", 24, LARGE)).hasSize(1);
 
         assertThat(run("ann", "echo", LARGE)).succeedsWithin(TIMEOUT).isEqualTo(LARGE);
+    }
+
+    /** Returns when the call has been charged for these mebibytes. */
+    private CompletableFuture<String> load(String user, int mebibytes) {
+        CompletableFuture<String> call = run(user, "load", Integer.toString(mebibytes));
+        loaded.acquireUninterruptibly();
+        return call;
+    }
+
+    @Test
+    void work_is_charged_and_only_one_call_of_a_user_exceeds_the_share() {
+        List<CompletableFuture<String>> calls = List.of(load("reader", 12), load("reader", 500), load("ann", 500));
+
+        assertThat(run("reader", "load", "12"))
+                .failsWithin(TIMEOUT)
+                .withThrowableThat()
+                .withMessageContaining("too many requests");
+        assertThat(run("reader", "echo", "1")).succeedsWithin(TIMEOUT);
+
+        end.countDown();
+        calls.forEach(CompletableFuture::join);
+        assertThat(run("reader", "load", "500")).succeedsWithin(TIMEOUT);
     }
 
     @Test

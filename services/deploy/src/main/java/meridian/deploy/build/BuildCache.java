@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Disk;
@@ -18,7 +19,11 @@ import meridian.server.Tasks;
 
 /** The unpacked builds on this node. It starts empty, since their files are not synced, and so may be damaged after a power loss. */
 public final class BuildCache implements AutoCloseable {
+    /** Each reads 12 MiB ahead, and a release may have forty builds. */
+    private static final int UNPACKING_MAX = 2;
+
     private final NodeContext node;
+    private final Semaphore unpacking = new Semaphore(UNPACKING_MAX, true);
     private final Disk disk;
     private final BuildStore store;
     private final Path folder;
@@ -48,7 +53,16 @@ public final class BuildCache implements AutoCloseable {
     /** Returns the folder of a build, which is fetched once for all callers. It does not block. */
     public synchronized CompletableFuture<Path> fetch(Key key) {
         builds.values().removeIf(CompletableFuture::isCompletedExceptionally);
-        return builds.computeIfAbsent(key, _ -> Tasks.supply(() -> unpack(key)));
+        return builds.computeIfAbsent(key, _ -> Tasks.supply(() -> unpackInTurn(key)));
+    }
+
+    private Path unpackInTurn(Key key) throws InterruptedException {
+        unpacking.acquire();
+        try {
+            return unpack(key);
+        } finally {
+            unpacking.release();
+        }
     }
 
     private Path unpack(Key key) {

@@ -31,6 +31,7 @@ import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
 import meridian.component.api.Declaration;
 import meridian.server.Refusal;
+import meridian.server.RequestMemory;
 import meridian.server.Tasks;
 import meridian.server.streaming.PieceInput;
 import org.slf4j.Logger;
@@ -175,6 +176,7 @@ public final class BuildStore {
                 missing == 0,
                 Formats.count(missing, "part")
                         + " of the build could not be stored; node.log has the error. Upload it again to continue.");
+        RequestMemory.charge((long) Math.min(build.parts(), PARTS_READ_AHEAD) * BuildApi.PART_BYTES);
         try {
             read(application, hash, build, Optional.empty());
         } catch (IllegalArgumentException e) {
