@@ -66,6 +66,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} stores content that must be in other regions"
           description: "`./meridian region residency` shows the resources. They move only while the allowed regions have working nodes."
+      - alert: MeridianItemQuarantined
+        expr: max by (cluster) (meridian_quarantine_items) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} items are not started, because nodes have crashed while starting them"
+          description: "`./meridian quarantine list` shows which."
       - alert: MeridianLeaderChangesOften
         expr: max by (cluster) (changes(meridian_raft_term[15m])) > 3
         for: 1m

@@ -120,6 +120,16 @@ tests:
         eval_time: 65m
         exp_samples: [{labels: '{alertname="MeridianResidencyViolated"}', value: 1}]
 
+  - name: an item is quarantined
+    interval: 1m
+    input_series:
+      - {series: 'meridian_quarantine_items{cluster="c", instance="n1"}', values: '0x30 1x10'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 32m
+        exp_samples: [{labels: '{alertname="MeridianItemQuarantined"}', value: 1}]
+
   - name: a replica has diverged
     interval: 1m
     input_series:

@@ -25,6 +25,7 @@ import meridian.cli.local.Installation;
 import meridian.cli.local.RegionCommand;
 import meridian.cli.local.StatusCommand;
 import meridian.cli.local.UpCommand;
+import meridian.command.ApiCommand;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
@@ -32,6 +33,7 @@ import meridian.command.PasswordSource;
 import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import meridian.component.Component;
+import meridian.component.Quarantine;
 import meridian.node.Logs;
 import meridian.spaces.command.SpaceCommand;
 import picocli.CommandLine;
@@ -119,6 +121,21 @@ final class Commands implements Installation.Context {
         return topics.values().stream().flatMap(List::stream).toList();
     }
 
+    private List<CommandEntry> quarantine() {
+        return List.of(
+                ApiCommand.table(
+                        "list",
+                        Quarantine.LIST,
+                        "quarantine list",
+                        "ITEM CRASHED-NODES",
+                        entry -> List.of(entry.name(), String.join(", ", entry.nodes()))),
+                ApiCommand.change(
+                        "release",
+                        Quarantine.RELEASE,
+                        "quarantine release jobs/shop.report@3",
+                        item -> "Released " + item + "."));
+    }
+
     /** Returns the built-in commands, which belong to no component. */
     private Map<HelpTopic, List<CommandEntry>> own() {
         return new EnumMap<>(Map.of(
@@ -157,6 +174,8 @@ final class Commands implements Installation.Context {
                         CommandEntry.group(
                                 "snapshot", "Saves, checks and restores snapshots of one space.", this::snapshots),
                         CommandEntry.group("upgrade", "Checks and finishes a rolling upgrade.", this::upgrades),
+                        CommandEntry.group(
+                                "quarantine", "Shows and releases what has crashed nodes.", this::quarantine),
                         CommandEntry.of("compact", () -> new CompactCommand()),
                         CommandEntry.of("defrag", () -> new DefragCommand()),
                         CommandEntry.of("alarm", () -> new AlarmCommand())),

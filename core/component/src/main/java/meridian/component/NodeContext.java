@@ -75,6 +75,9 @@ public interface NodeContext {
 
     NodeReport report();
 
+    /** Returns the guard for whatever a component starts from stored state. */
+    Quarantine quarantine();
+
     default Residencies residencies() {
         return cluster().residencies();
     }

@@ -23,6 +23,7 @@ import meridian.component.NodeReport;
 import meridian.component.NodeSettings;
 import meridian.component.PendingRestore;
 import meridian.component.Problem;
+import meridian.component.Quarantine;
 import meridian.component.RunningComponent;
 import meridian.component.api.Api;
 import meridian.net.NettyTransport;
@@ -54,7 +55,8 @@ record ComponentContext(
         CompletableFuture<Replicated> replicated)
         implements NodeContext {
     /** The parts of a node that need its store. */
-    record Replicated(Cluster cluster, GroupControl group, Api api, AuditTrail audit, NodeReport report) {}
+    record Replicated(
+            Cluster cluster, GroupControl group, Api api, AuditTrail audit, NodeReport report, Quarantine quarantine) {}
 
     private Replicated opened() {
         return Objects.requireNonNull(replicated.getNow(null), "the store is not open yet");
@@ -88,6 +90,11 @@ record ComponentContext(
     @Override
     public NodeReport report() {
         return opened().report;
+    }
+
+    @Override
+    public Quarantine quarantine() {
+        return opened().quarantine;
     }
 
     @Override

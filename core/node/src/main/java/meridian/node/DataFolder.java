@@ -10,6 +10,7 @@ import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
 import meridian.component.PendingRestore;
+import meridian.component.Quarantine;
 import meridian.server.Refusal;
 
 /** A node's open data folder: locked, and verified to belong to this node. */
@@ -173,6 +174,7 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(STORE));
         disk.delete(restoring(path));
         disk.delete(path.resolve(PendingRestore.FILE));
+        disk.delete(path.resolve(Quarantine.NAME));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
         disk.list(path).stream().filter(DataFolder::isOwn).forEach(disk::delete);
     }

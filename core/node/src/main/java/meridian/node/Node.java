@@ -39,6 +39,7 @@ import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeSettings;
 import meridian.component.PendingRestore;
+import meridian.component.Quarantine;
 import meridian.component.RunningComponent;
 import meridian.component.api.Api;
 import meridian.component.api.ClusterLocks;
@@ -245,6 +246,12 @@ public final class Node implements AutoCloseable {
                 () -> survey.thenCompose(ImpactSurvey::faultTolerance),
                 context.sandboxes(),
                 ports.disk());
+        Quarantine quarantine = new Quarantine(
+                cluster,
+                contextOf(Quarantine.NAME).jobs(),
+                ports.disk(),
+                config.node().data());
+        add(Quarantine.NAME, quarantine);
         replicated.complete(new ComponentContext.Replicated(
                 cluster,
                 store.control(),
@@ -253,7 +260,9 @@ public final class Node implements AutoCloseable {
                         new ClusterLocks(cluster, store.control(), ports.randomness()),
                         Runtime.getRuntime().maxMemory() / API_HEAP_SHARE),
                 new RefusalLimit(audit, ports.ticker(), context.diskAlarm()::wasAtReserve),
-                status));
+                status,
+                quarantine));
+        quarantine.register(context);
         new AccessApi(context).register();
         Applications applications = new Applications(contextOf(Applications.NAME), config);
         startComponents(false);

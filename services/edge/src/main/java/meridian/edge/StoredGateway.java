@@ -14,6 +14,7 @@ import meridian.cluster.StateFollower;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
+import meridian.server.Refusal;
 import meridian.server.Tasks;
 import meridian.store.KeyValue;
 import meridian.store.watch.KeyRangeWatcher;
@@ -32,6 +33,7 @@ final class StoredGateway implements AutoCloseable {
 
     private final ApplicationRoutes routes;
     private final GatewayContext context;
+    private final GuardedTexts guard;
     private final Optional<KeyRangeWatcher> keys;
     private final StateFollower applications;
     private Optional<String> base = Optional.empty();
@@ -52,10 +54,16 @@ final class StoredGateway implements AutoCloseable {
     StoredGateway(NodeContext node, Optional<String> key, ApplicationRoutes routes, GatewayContext context) {
         this.routes = routes;
         this.context = context;
+        this.guard = new GuardedTexts(node.quarantine());
         this.baseIsKnown = key.isEmpty();
         this.keys = key.map(
                 name -> KeyRangeWatcher.follow(node.store(), KeyRange.single(Bytes.utf8(name)), this::keyChanged));
         this.applications = routes.follow(this::fragmentsChanged);
+        node.quarantine().onRelease(this::applyAgain);
+    }
+
+    private synchronized void applyAgain() {
+        apply(++changes);
     }
 
     synchronized String base() {
@@ -82,24 +90,9 @@ final class StoredGateway implements AutoCloseable {
             return;
         }
         invalid = false;
-        if (base.isEmpty() && fragments.isEmpty()) {
-            LOG.info("The store has no gateway configuration, so this node runs no gateway");
-            closeGateway();
-            return;
-        }
         try {
-            GatewayConfig config = routes.merge(base(), fragments);
-            context.node()
-                    .ifPresent(
-                            node -> node.residency().setApplications(GatewayFragment.applicationsByService(fragments)));
-            if (gateway == null) {
-                gateway = Gateway.start(config, context);
-            } else {
-                gateway.apply(config);
-            }
-            listeners = List.copyOf(config.listeners().values());
-            LOG.info("Applied the gateway configuration in the store");
-        } catch (IllegalArgumentException | UncheckedIOException e) {
+            guard.apply(base(), fragments, this::serve);
+        } catch (IllegalArgumentException | UncheckedIOException | Refusal e) {
             invalid = true;
             if (bindError.isEmpty()) {
                 LOG.warn(
@@ -112,12 +105,33 @@ final class StoredGateway implements AutoCloseable {
         }
     }
 
+    private void serve(Map<String, String> allowed) {
+        if (base.isEmpty() && allowed.isEmpty()) {
+            LOG.info("The store has no gateway configuration, so this node runs no gateway");
+            closeGateway();
+            return;
+        }
+        GatewayConfig config = routes.merge(base(), allowed);
+        context.node()
+                .ifPresent(node -> node.residency().setApplications(GatewayFragment.applicationsByService(allowed)));
+        if (gateway == null) {
+            gateway = Gateway.start(config, context);
+        } else {
+            gateway.apply(config);
+        }
+        listeners = List.copyOf(config.listeners().values());
+        LOG.info("Applied the gateway configuration in the store");
+    }
+
     synchronized List<GatewayListenerConfig> listeners() {
         return gateway == null ? List.of() : listeners;
     }
 
     /** Returns why the gateway does not serve these fragments. */
     synchronized Optional<String> problem(Map<String, String> stored) {
+        if (guard.isQuarantined(RoutesOfServices.KEY, stored.getOrDefault(RoutesOfServices.KEY, ""))) {
+            return Optional.of("they are quarantined: see `meridian quarantine list`");
+        }
         return fragments.equals(stored) && baseIsKnown
                 ? Optional.of(
                                 bindError.isEmpty()

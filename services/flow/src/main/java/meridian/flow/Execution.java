@@ -14,6 +14,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.cluster.Job;
 import meridian.component.Formats;
+import meridian.component.Quarantine;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
@@ -85,7 +86,8 @@ final class Execution implements Supervisor.Program {
         if (worker != null) {
             fail(next, new Refusal("The worker failed: " + processError()));
         }
-        try {
+        String item = PipelineKind.KIND.id(deployed.name()) + "@" + deployment().revision();
+        try (var _ = resources.node().quarantine().begin(item, Quarantine.Scope.CLUSTER)) {
             launch = next.prepare();
             log.add("Starting attempt " + next.number() + " of version "
                     + deployed.version().number() + " with parallelism " + deployed.parallelism());

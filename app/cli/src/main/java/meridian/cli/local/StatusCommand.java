@@ -22,8 +22,11 @@ import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Output;
 import meridian.command.Remote;
+import meridian.command.Text;
 import meridian.component.ComponentStatus;
+import meridian.component.Formats;
 import meridian.component.NodeReport;
+import meridian.component.Quarantine;
 import meridian.server.Json;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,6 +81,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
                 screen.print("");
                 screen.table(components);
             }
+            showQuarantine(seen);
             seen.forEach(this::warn);
         });
         return seen.stream().allMatch(waitSeconds > 0 ? Seen::isInSync : Seen::isWell) ? ExitCode.OK : ExitCode.FAILED;
@@ -127,6 +131,22 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
                 .valueStream()
                 .map(Seen::new)
                 .toList();
+    }
+
+    /** The nodes tell only root which items are quarantined. */
+    private void showQuarantine(List<Seen> seen) {
+        if (seen.stream().noneMatch(node -> node.status.path("components").has(Quarantine.NAME))) {
+            return;
+        }
+        screen.print("");
+        try {
+            for (Quarantine.Entry entry : remote.with(connection -> Quarantine.LIST.send(connection))) {
+                screen.print(Text.printable(
+                        "Quarantined: " + entry.name() + ", after crashes of " + Formats.list(entry.nodes()) + "."));
+            }
+        } catch (Failure _) {
+            screen.print("Root can see what is quarantined with: meridian quarantine list");
+        }
     }
 
     /** Who sees whom, unless all see all. */

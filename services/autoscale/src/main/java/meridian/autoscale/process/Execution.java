@@ -103,6 +103,7 @@ public final class Execution implements Supervisor.Program {
 
     @Override
     public Supervisor.Instance awaitReady(Process started) {
+        launch.orElseThrow().started();
         process = Optional.of(started);
         log("-- started with pid " + started.pid());
         return () -> {

@@ -18,6 +18,7 @@ import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
+import meridian.component.Quarantine;
 import meridian.component.Telemetry;
 import meridian.server.ChildCommand;
 import meridian.server.Refusal;
@@ -44,10 +45,12 @@ final class Launch {
     private final Agent agent;
     private final ProcessSpec spec;
     private final String container;
+    private final String item;
     private final Path temporary;
     private final Inputs inputs;
     private final Map<String, String> assigned;
     private final Redaction redaction;
+    private volatile Quarantine.Start start = () -> {};
 
     /** Holds the values that must be fetched from the cluster before the process can start. */
     private record Inputs(Path directory, Map<String, String> clientVariables, Map<String, String> secrets) {}
@@ -63,6 +66,8 @@ final class Launch {
         this.spec = spec;
         this.container = "meridian-" + id + "-"
                 + Long.toHexString(agent.node.environment().randomness().nextLong());
+        this.item = itemOf(target, spec, port == 0);
+        sandbox.onEnd(this::started);
         this.temporary = spec.image().isPresent() ? sharedFolder(sandbox) : sandbox.homeOf(agent.config.user());
         this.inputs = awaitInputs(log);
         // Who may read the logs of an application need not have its permissions.
@@ -76,6 +81,15 @@ final class Launch {
         } else {
             confine(sandbox, port);
         }
+    }
+
+    /** Returns its name in the {@link Quarantine}. */
+    private static String itemOf(String target, ProcessSpec spec, boolean runsOnce) {
+        ProcessSpec.Origin origin = spec.origin();
+        if (origin == null) {
+            return "targets/" + target + "@" + Integer.toHexString(spec.hashCode());
+        }
+        return (runsOnce ? "runs/" : "services/") + target + "@" + origin.release();
     }
 
     /** Any user of a container can read it, but no other user of the machine. */
@@ -188,8 +202,13 @@ final class Launch {
         sandbox.cpus(more.cpus()).tasks(more.tasks());
     }
 
-    /** @param lease see {@link ChildCommand#stoppingItsGroup} */
+    /**
+     * Prepares the process. Until {@link #started}, a crash of the node counts against it.
+     *
+     * @param lease see {@link ChildCommand#stoppingItsGroup}
+     */
     ProcessBuilder builder(Optional<Duration> lease) {
+        start = agent.node.quarantine().begin(item, Quarantine.Scope.CLUSTER);
         Expansion expanded = Expansion.of(spec, assigned);
         Map<String, String> variables = expanded.variables();
         List<String> words = expanded.command();
@@ -218,6 +237,10 @@ final class Launch {
         variables.forEach((name, value) -> builder.environment().put("_INSTANCE_" + name, value));
         return builder.command(
                 new ArrayList<>(ChildCommand.stoppingItsGroup(agent.config.user(), lease, List.of(), command)));
+    }
+
+    void started() {
+        start.close();
     }
 
     boolean hasValidCredentials() {

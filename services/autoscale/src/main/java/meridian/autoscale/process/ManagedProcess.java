@@ -101,6 +101,7 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException {
+        launch.orElseThrow().started();
         Run started = new Run(process);
         run = Optional.of(started);
         log("-- started with pid " + process.pid());
