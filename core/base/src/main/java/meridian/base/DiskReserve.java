@@ -16,6 +16,17 @@ public record DiskReserve(Disk disk, Path folder, long bytes) {
         return space.free() - Math.min(bytes, space.total() / DISK_SHARE_MAX);
     }
 
+    /** Returns the free bytes that applications may use. They stop half a reserve early, since they are not stopped at once. */
+    public long spare() {
+        Disk.Space space = disk.space(folder);
+        return space.free() - Math.min(bytes, space.total() / DISK_SHARE_MAX) / 2 * 3;
+    }
+
+    /** Returns the same reserve for the disk of another folder. */
+    public DiskReserve in(Path other) {
+        return new DiskReserve(disk, other, bytes);
+    }
+
     /** The part that is kept even from work that frees space, such as compaction. */
     public DiskReserve half() {
         return new DiskReserve(disk, folder, Math.min(bytes, disk.space(folder).total() / DISK_SHARE_MAX) / 2);

@@ -29,10 +29,14 @@ public final class Child {
     private static final int LAUNCHER_TASKS = 32;
     private static final int SIGKILL = 9;
 
+    /** The other children of a {@link SharedLimit} need a poll or two to correct their own estimates. */
+    private static final int SHARED_MEMORY_POLLS = 3;
+
     private final Process process;
     private final Sandbox sandbox;
     private final Optional<Cgroups.Group> cgroup;
     private final Sandboxes node;
+    private int pollsAboveSharedMemory;
     private volatile boolean killed;
     private volatile Optional<Violation> violation = Optional.empty();
 
@@ -75,7 +79,8 @@ public final class Child {
         var _ = process.onExit().thenRun(() -> LockSupport.unpark(watcher));
         try {
             for (int ended = 0; ended < GRACE_POLLS && violation().isEmpty(); ended += process.isAlive() ? 0 : 1) {
-                Duration interval = cgroup.isPresent() && process.isAlive() ? CGROUP_POLL_INTERVAL : POLL_INTERVAL;
+                boolean kernelEnforcesAll = cgroup.isPresent() && sandbox.diskLimit.isEmpty();
+                Duration interval = kernelEnforcesAll && process.isAlive() ? CGROUP_POLL_INTERVAL : POLL_INTERVAL;
                 LockSupport.parkNanos(interval.toNanos());
                 List<ProcessTable.Entry> members = members(process.isAlive() ? POLL_INTERVAL : Duration.ZERO);
                 if (members.isEmpty() && !process.isAlive()) {
@@ -83,13 +88,17 @@ public final class Child {
                 }
                 if (sandbox.isConfined) {
                     measure(members);
+                    sandbox.sharedMemory.ifPresent(limit -> measureShare(members, limit));
                 }
+                sandbox.diskLimit.ifPresent(limit -> measureFiles(members, limit));
                 sandbox.copies.forEach(node::refresh);
             }
         } finally {
             kill();
             cgroup.ifPresent(Cgroups.Group::remove);
             sandbox.discard();
+            sandbox.sharedMemory.ifPresent(limit -> limit.remove(this));
+            sandbox.diskLimit.ifPresent(DiskLimit::end);
         }
     }
 
@@ -127,6 +136,33 @@ public final class Child {
                                         .sum()
                                 > sandbox.memoryBytes)) {
             violation = outOfMemory();
+        }
+    }
+
+    private void measureShare(List<ProcessTable.Entry> members, SharedLimit limit) {
+        long bytes =
+                members.stream().mapToLong(ProcessTable.Entry::anonymousBytes).sum();
+        if (!limit.fits(this, bytes)) {
+            bytes = bytes <= LAUNCHER_BYTES && isLaunching()
+                    ? 0
+                    : members.stream()
+                            .mapToLong(ProcessTable.Entry::proportionalBytes)
+                            .sum();
+        }
+        pollsAboveSharedMemory = limit.isExceededBy(this, bytes) ? pollsAboveSharedMemory + 1 : 0;
+        if (pollsAboveSharedMemory >= SHARED_MEMORY_POLLS) {
+            report(new Violation(true, "out of memory: it was killed, since its application exceeded " + limit));
+        }
+    }
+
+    private void measureFiles(List<ProcessTable.Entry> members, DiskLimit limit) {
+        limit.check(members.stream().map(ProcessTable.Entry::pid).toList())
+                .ifPresent(reason -> report(new Violation(false, reason)));
+    }
+
+    private synchronized void report(Violation found) {
+        if (violation().isEmpty()) {
+            violation = Optional.of(found);
         }
     }
 

@@ -48,6 +48,8 @@ public final class Sandbox {
     long memoryBytes = Long.MAX_VALUE;
     int tasks = TASKS;
     double cpus;
+    Optional<SharedLimit> sharedMemory = Optional.empty();
+    Optional<DiskLimit> diskLimit = Optional.empty();
     private final List<Runnable> endActions = new ArrayList<>();
     private Optional<Path> home = Optional.empty();
 
@@ -125,7 +127,7 @@ public final class Sandbox {
      */
     public Path homeOf(Optional<String> user) {
         try {
-            Path created = Files.createTempDirectory("meridian-child-");
+            Path created = Files.createTempDirectory(node.homePrefix);
             home = Optional.of(created);
             if (user.isPresent()) {
                 Files.setOwner(
@@ -200,6 +202,18 @@ public final class Sandbox {
     /** Limits the resident memory of all its processes, without mapped files. */
     public Sandbox memory(long bytes) {
         memoryBytes = bytes;
+        return this;
+    }
+
+    /** Also counts its memory against a limit that it shares with other children. */
+    public Sandbox memory(SharedLimit limit) {
+        sharedMemory = Optional.of(limit);
+        return memory(Math.min(memoryBytes, limit.max()));
+    }
+
+    /** Limits its temporary files. This also applies to a child that is {@link #unconfined}. */
+    public Sandbox disk(DiskLimit limit) {
+        diskLimit = Optional.of(limit);
         return this;
     }
 

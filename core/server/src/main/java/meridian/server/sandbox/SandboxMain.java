@@ -22,6 +22,7 @@ final class SandboxMain {
     private static final int PR_SET_SECCOMP = 22;
     private static final int PR_SET_NO_NEW_PRIVS = 38;
     private static final int SECCOMP_MODE_FILTER = 2;
+    private static final int RLIMIT_FSIZE = 1;
     private static final int RLIMIT_NPROC = 6;
     private static final int RLIMIT_LOCKS = 10;
     private static final int SIG_SETMASK = 2;
@@ -60,15 +61,9 @@ final class SandboxMain {
                 Libc.call("nice", Long.parseLong(value));
                 write("/proc/self/oom_score_adj", "500");
             }
-            case "tasks" ->
-                require(
-                        option,
-                        Libc.call(
-                                "setrlimit",
-                                RLIMIT_NPROC,
-                                Libc.addressOf(Long.parseLong(value), Long.parseLong(value))));
-            case "mark" ->
-                Libc.call("setrlimit", RLIMIT_LOCKS, Libc.addressOf(Long.parseLong(value), Long.parseLong(value)));
+            case "tasks" -> require(option, setLimit(RLIMIT_NPROC, value));
+            case "file-size" -> setLimit(RLIMIT_FSIZE, value); // It fails only if the node's own limit is lower.
+            case "mark" -> setLimit(RLIMIT_LOCKS, value);
             case "cgroup" -> require(value, write(value, "0"));
             case "ruleset" -> {
                 long[] handled = numbers(parts);
@@ -92,6 +87,10 @@ final class SandboxMain {
             case "port" -> addRule(value, RULE_PORT, numbers(parts));
             default -> require(option, -1);
         }
+    }
+
+    private static int setLimit(int resource, String value) {
+        return Libc.call("setrlimit", resource, Libc.addressOf(Long.parseLong(value), Long.parseLong(value)));
     }
 
     private void addRule(String name, int type, long... attributes) {

@@ -49,6 +49,10 @@ public final class Sandboxes implements AutoCloseable {
 
     final Disk disk;
     final PathRules rules;
+
+    /** Begins the names of this node's folders in the temporary folder of the machine. */
+    final String homePrefix;
+
     final ProcessTable processes = new ProcessTable();
 
     private final SandboxConfig config;
@@ -92,7 +96,12 @@ public final class Sandboxes implements AutoCloseable {
         this.config = config;
         this.folder = folder.toAbsolutePath();
         this.rules = new PathRules(hidden.stream().map(disk::withoutLinks).collect(Collectors.toSet()), disk);
+        this.homePrefix = "meridian-child-" + Integer.toHexString(this.folder.hashCode()) + "-";
         delete(folder);
+        // A crash has left these.
+        PathRules.entries(Path.of(System.getProperty("java.io.tmpdir"))).stream()
+                .filter(each -> String.valueOf(each.getFileName()).startsWith(homePrefix))
+                .forEach(Sandboxes::delete);
         // It can claim its cgroup only while it is alone there.
         Kernel.CGROUPS.removeUnused();
     }
@@ -171,13 +180,21 @@ public final class Sandboxes implements AutoCloseable {
         }
         option.accept("nice", NICENESS);
         option.accept("mark", sandbox.mark);
+        boolean limitsFiles = sandbox.diskLimit.isPresent() && sandbox.diskLimit.get().coversAllWrites;
+        if (limitsFiles) {
+            option.accept("file-size", sandbox.diskLimit.get().fileBytesMax());
+        }
         Landlock kernel = Kernel.LANDLOCK;
         if (config.mode() != SandboxConfig.Mode.OFF && kernel.isUsable()) {
             long ports = kernel.portRights() & (sandbox.connectsAnywhere ? Landlock.BIND : ~0L);
             option.accept("ruleset", kernel.fileRights() + ":" + ports + ":" + kernel.scopes());
             option.accept(
                     "seccomp",
-                    SeccompFilter.of(System.getProperty("os.arch").equals("aarch64"), sandbox.connectsAnywhere).stream()
+                    SeccompFilter.of(
+                                    System.getProperty("os.arch").equals("aarch64"),
+                                    sandbox.connectsAnywhere,
+                                    sandbox.diskLimit.isPresent())
+                            .stream()
                             .map(String::valueOf)
                             .collect(Collectors.joining(":")));
             Stream.of(system(), rules.of(sandbox.paths))

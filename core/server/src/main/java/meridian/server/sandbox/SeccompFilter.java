@@ -39,6 +39,9 @@ final class SeccompFilter {
     private static final int IPPROTO_MPTCP = 262;
     private static final int MSG_FASTOPEN = 0x20000000;
 
+    /** FS_IOC_RESVSP, FS_IOC_RESVSP64 and FS_IOC_ZERO_RANGE, which do the same as {@code fallocate}. */
+    private static final List<Integer> ALLOCATING_IOCTLS = List.of(0x40305828, 0x4030582a, 0x40305839);
+
     private final boolean isArm;
     private final List<Long> program = new ArrayList<>();
 
@@ -56,6 +59,8 @@ final class SeccompFilter {
         SENDMSG(46, 211),
         SENDMMSG(307, 269),
         IO_URING_SETUP(425, 425),
+        FALLOCATE(285, 47),
+        IOCTL(16, 29),
         /** ARM has no such call. */
         CHMOD(90, -1),
         FCHMOD(91, 52),
@@ -80,12 +85,15 @@ final class SeccompFilter {
     }
 
     /** Returns the instructions, each as the 64 bits of a {@code struct sock_filter}. */
-    static List<Long> of(boolean isArm, boolean connectsAnywhere) {
+    static List<Long> of(boolean isArm, boolean connectsAnywhere, boolean hasDiskLimit) {
         SeccompFilter filter = new SeccompFilter(isArm);
         filter.refuseOtherNumberings();
         filter.protectOtherProcesses();
         filter.protectPorts(connectsAnywhere);
         filter.protectPermissions();
+        if (hasDiskLimit) {
+            filter.protectDisk();
+        }
         filter.add(RETURN, 0, 0, ALLOW);
         return filter.program;
     }
@@ -141,6 +149,12 @@ final class SeccompFilter {
         }
         Stream.of(Call.SETXATTR, Call.LSETXATTR, Call.FSETXATTR, Call.SETXATTRAT)
                 .forEach(call -> stop(call, UNSUPPORTED));
+    }
+
+    /** One such call takes a whole disk, also beyond the limit of a file's size. Where it is unsupported, programs write zeros. */
+    private void protectDisk() {
+        stop(Call.FALLOCATE, UNSUPPORTED);
+        ALLOCATING_IOCTLS.forEach(request -> refuseIf(Call.IOCTL, 1, IF_EQUAL, request));
     }
 
     private void stop(Call call, long result) {
