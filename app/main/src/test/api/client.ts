@@ -98,6 +98,7 @@ async function main(): Promise<void> {
     { retention: "1d" },
     kindOf(new api.TelemetryApi(configuration), "telemetry", "telemetrySectionSpec"),
   );
+  await create<api.QuotaSpec>("quotas", "shop", { instances: 4 }, kindOf(new api.QuotasApi(configuration), "quotas", "quotaSpec"));
   await create<api.ConnectionSpec>(
     "connections",
     "crm",

@@ -13,6 +13,7 @@ import meridian.access.Authorizer;
 import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Capacity;
 import meridian.autoscale.process.Fit;
+import meridian.autoscale.spec.ApplicationQuota;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.base.NodeId;
@@ -78,9 +79,12 @@ public final class ServiceTargets {
                         .isPresent();
     }
 
-    /** Deletes the fencing token of an application that has no targets. */
+    /** Deletes the fencing token and the quota of an application that has no targets. */
     public void forget(String application) {
-        node.state().update(token(application)::delete);
+        node.state().update(txn -> {
+            token(application).delete(txn);
+            agent.quotas().row(application).delete(txn);
+        });
     }
 
     /** Returns what the controllers of a target have last observed, by region; nothing if it does not exist. */
@@ -106,9 +110,13 @@ public final class ServiceTargets {
      * checked: its outage must not block releases.
      *
      * @param runs what the application starts besides, by region and name; each must fit by itself
+     * @param quota empty if it is not known yet
      */
     public List<String> problems(
-            String application, List<ServiceTarget> wanted, Map<String, Map<String, ProcessSpec>> runs) {
+            String application,
+            List<ServiceTarget> wanted,
+            Map<String, Map<String, ProcessSpec>> runs,
+            Optional<ApplicationQuota> quota) {
         List<ScaleState.Entry> others = state.all().stream()
                 .filter(each -> !each.name().startsWith(ServiceTarget.nameOf(application, "")))
                 .toList();
@@ -132,7 +140,13 @@ public final class ServiceTargets {
                         .filter(each -> each.regionNames().contains(region))
                         .map(ServiceTarget::target)
                         .toList();
-                fit.problem(own, runs.getOrDefault(region, Map.of())).ifPresent(problems::add);
+                Map<String, ProcessSpec> ownRuns = runs.getOrDefault(region, Map.of());
+                Optional<String> problem = fit.problem(own, ownRuns);
+                if (problem.isEmpty() && quota.isPresent()) {
+                    problem = Fit.ofQuota(region, capacities.values(), quota.get())
+                            .problem(own, ownRuns);
+                }
+                problem.ifPresent(problems::add);
             }
         }
         return problems;

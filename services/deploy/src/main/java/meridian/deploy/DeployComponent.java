@@ -13,6 +13,7 @@ import meridian.component.api.ResourceKind;
 import meridian.deploy.command.AppCommands;
 import meridian.deploy.command.SecretCommands;
 import meridian.deploy.spec.ProgramsKind;
+import meridian.deploy.spec.QuotaKind;
 import meridian.deploy.state.DeployState;
 import meridian.server.config.Fields;
 
@@ -58,7 +59,7 @@ public final class DeployComponent implements Component<DeployConfig> {
 
     @Override
     public List<ResourceKind<?, ?>> resources() {
-        return List.of(ProgramsKind.KIND);
+        return List.of(QuotaKind.KIND, ProgramsKind.KIND);
     }
 
     @Override

@@ -20,6 +20,7 @@ import meridian.component.api.Request;
 import meridian.deploy.build.BuildApi;
 import meridian.deploy.spec.Program;
 import meridian.deploy.state.DeployState;
+import meridian.deploy.state.Release;
 import meridian.deploy.state.Run;
 import meridian.node.application.ApplicationFile;
 import meridian.node.application.Applications;
@@ -44,6 +45,7 @@ final class DeployOperations {
 
     void register() {
         parts.node().api().serveReleases(releases);
+        parts.node().api().serve(new QuotaResource(parts.targets().agent().quotas()));
         Endpoints api = parts.node().api().forUsersOf(Releases.PERMISSION);
         api.read(DeployApi.STATUS, (request, name) -> statuses.status(readable(request, name)));
         api.read(
@@ -153,8 +155,9 @@ final class DeployOperations {
             });
         });
         api.read(BuildApi.BEGIN, (request, upload) -> {
-            var _ = writable(request, upload.name());
-            return parts.builds().begin(upload);
+            String name = writable(request, upload.name());
+            return parts.builds()
+                    .begin(upload, Release.buildsOf(state.inUse(name)), Release.buildsOf(state.releases(name)));
         });
         api.local(BuildApi.PART, (request, part) -> {
             var _ = writable(request, part.name());

@@ -32,7 +32,7 @@ record Parts(
                 state,
                 targets,
                 new Secrets(node, state, config),
-                new BuildStore(node, config.buildBytesMax()),
+                new BuildStore(node, config.buildBytesMax(), targets.agent().quotas()),
                 instances,
                 new Rollouts(node, state, targets, instances, config.runLease()),
                 new Scheduler(node, state, targets.agent(), config.runLease()));

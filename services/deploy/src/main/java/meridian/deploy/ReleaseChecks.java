@@ -11,6 +11,7 @@ import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
 import meridian.autoscale.process.Agent;
 import meridian.autoscale.process.Containers;
+import meridian.autoscale.spec.ApplicationQuota;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.component.ServiceRoutes;
 import meridian.component.api.Request;
@@ -24,12 +25,18 @@ import meridian.server.config.InvalidConfigException;
 
 /** Finds the reasons why the cluster cannot run a release, or why its user may not make it. */
 record ReleaseChecks(Parts parts, Request request, String application) {
-    /** @throws IllegalArgumentException with a line for each problem */
-    void require(Programs next) {
+    /**
+     * @param checksQuota false while the same file may still change the quota
+     * @throws IllegalArgumentException with a line for each problem
+     */
+    void require(Programs next, boolean checksQuota) {
         Programs current = parts.state().current(application).programs();
         List<String> problems = new ArrayList<>();
         if (!request.user().isUnlimited()) {
             problems.addAll(denials(current, next));
+            if (parts.state().hasTooManyOldRuns(application)) {
+                problems.add("too many runs of earlier releases are active: see `meridian app runs`, and cancel some");
+            }
         }
         next.origins().forEach(origin -> attempt(problems, () -> parts.secrets().newest(origin)));
         Agent agent = parts.targets().agent();
@@ -42,12 +49,14 @@ record ReleaseChecks(Parts parts, Request request, String application) {
         if (!next.routes().isEmpty()) {
             attempt(problems, () -> checkRoutes(next.routes()));
         }
+        Optional<ApplicationQuota> quota =
+                checksQuota ? Optional.of(agent.quotas().of(application)) : Optional.empty();
         Map<String, Map<String, ProcessSpec>> runs = new TreeMap<>();
         next.jobs()
                 .forEach((name, job) -> job.regions()
                         .forEach(region -> runs.computeIfAbsent(region, _ -> new TreeMap<>())
                                 .put(ServiceTarget.nameOf(application, name), job.process())));
-        problems.addAll(parts.targets().problems(application, ReleaseChange.targets(application, next), runs));
+        problems.addAll(parts.targets().problems(application, ReleaseChange.targets(application, next), runs, quota));
         String section = next.services().isEmpty() ? Programs.JOBS : Programs.SERVICES;
         InvalidConfigException.throwIfAny(problems.stream()
                 .distinct()

@@ -28,6 +28,7 @@ import meridian.component.api.Releases;
 import meridian.component.api.Request;
 import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.ProgramsKind;
+import meridian.deploy.spec.QuotaKind;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
 import meridian.deploy.state.Release;
@@ -97,8 +98,12 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
 
     @Override
     public void check(Request request, Change<EmbeddedFile> change) {
+        check(request, change, !change.declared().contains(QuotaKind.KIND.id(change.name())));
+    }
+
+    private void check(Request request, Change<EmbeddedFile> change, boolean checksQuota) {
         Parts.requireWrite(request, change.name());
-        new ReleaseChecks(parts, request, change.name()).require(programsOf(change));
+        new ReleaseChecks(parts, request, change.name()).require(programsOf(change), checksQuota);
     }
 
     @Override
@@ -120,7 +125,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 return statuses.result(application, "");
             }
             if (!runsTheSame) {
-                check(request, change);
+                check(request, change, true);
             }
             OptionalInt number = begin(
                     application,
@@ -139,6 +144,8 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
 
     private OptionalInt begin(
             String application, Deployment seen, Programs programs, Predicate<String> restarted, Reason reason) {
+        // The periodic cleanup alone would let a client store thousands of releases.
+        state.prune(application, seen);
         programs.origins()
                 .flatMap(origin -> Stream.ofNullable(origin.build()))
                 .distinct()
@@ -265,7 +272,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                                 ? "No earlier release has other services or jobs."
                                 : "There is no successful release " + to + "."));
         Programs programs = earlier.programs().withOrigins(parts.secrets()::newest);
-        new ReleaseChecks(parts, request, application).require(programs);
+        new ReleaseChecks(parts, request, application).require(programs, true);
         return begin(
                         application,
                         seen,

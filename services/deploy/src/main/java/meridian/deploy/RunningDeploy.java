@@ -162,14 +162,12 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
                 .expire(
                         node.environment().clock().unixMillis()
                                 - config.buildRetention().toMillis(),
-                        application -> Stream.concat(
+                        application -> Release.buildsOf(Stream.concat(
                                         state.inUse(application).stream(),
                                         state.releases(application).stream()
                                                 .filter(each -> each.state() == Release.State.SUCCEEDED)
                                                 .limit(RELEASES_WITH_BUILDS))
-                                .flatMap(release -> release.programs().origins())
-                                .flatMap(origin -> Stream.ofNullable(origin.build()))
-                                .collect(Collectors.toSet()));
+                                .toList()));
     }
 
     /** Fetches the builds of this region before its turn in a rollout, and deletes the builds and the logs that nothing needs. */

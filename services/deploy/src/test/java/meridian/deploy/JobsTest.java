@@ -110,6 +110,7 @@ class JobsTest {
                     "buckets: {invoices: , more: }",
                     "buckets: {invoices: {versioning: true}}",
                     "buckets: {invoices: }\nrole: {grants: [read files *]}",
+                    "buckets: {invoices: }\nquota: {memory: 1GiB}",
                     "buckets: {invoices: }\nscale: {x: {max: 1, process: {command: [id], account: root}}}",
                     "buckets: {invoices: }\nservices: {x: {command: [id], sandbox: {read: [/]}}}",
                     "buckets: {invoices: }\nservices: {x: {command: [id], route: bank.test}}",
@@ -126,6 +127,7 @@ class JobsTest {
                     "secret set A --app other",
                     "app delete shop --yes",
                     "app token shop",
+                    "app quota set shop --memory 1GiB",
                     "export shop --all",
                     "kv get a")) {
                 assertThat(asDeployer.apply(line)).doesNotStartWith("0 ").containsIgnoringCase("denied");

@@ -54,6 +54,20 @@ public record Kind<T>(
                 group);
     }
 
+    /** Checks a value, but returns its text, for a spec that is shown as the user wrote it. */
+    public Kind<String> asWritten() {
+        return new Kind<>(
+                expects,
+                example,
+                schema,
+                choices,
+                text -> {
+                    var _ = parser.apply(text);
+                    return text;
+                },
+                group);
+    }
+
     /** In file syntax. */
     public static String written(Enum<?> choice) {
         return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');

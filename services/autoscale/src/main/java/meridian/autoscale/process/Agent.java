@@ -60,13 +60,17 @@ public final class Agent implements AutoCloseable {
     private final Rpc<Query, Report> reports;
     private final Rpc<String, Boolean> usage;
     private final List<Job> jobs = new CopyOnWriteArrayList<>();
-    private final Runnable unwatch;
+    private final List<Runnable> unwatch;
+    private final Quotas quotas;
     private volatile List<ServiceDirectory.Registration> published = List.of();
     private volatile String publishError = "";
     private Map<String, Fleet> fleets = Map.of();
     private boolean caughtUp;
 
-    /** @param need of an instance, for the number of free slots */
+    /**
+     * @param target its name also says whose quota applies
+     * @param need of an instance, for the number of free slots
+     */
     record Query(String target, boolean withCpu, @Nullable Capacity need) {}
 
     record Report(boolean enabled, int free, List<InstanceStatus> instances) {}
@@ -80,6 +84,7 @@ public final class Agent implements AutoCloseable {
         this.reports =
                 node.cluster().rpc(Rpc.Spec.bulk("autoscale-instances", Query.class, Report.class), this::report);
         this.containers = new Containers(config, node.environment().disk());
+        this.quotas = new Quotas(node.state(), this::capacity);
         this.capacities =
                 node.cluster().rpc(Rpc.Spec.of("autoscale-capacity", Boolean.class, Capacity.class), _ -> capacity());
         this.usage = node.cluster()
@@ -96,7 +101,8 @@ public final class Agent implements AutoCloseable {
         if (config.enabled() || logs.exist()) {
             jobs.add(node.jobs().every("register", IDLE_INTERVAL, this::register));
         }
-        this.unwatch = node.state().watch(FLEETS, this::changed);
+        this.unwatch =
+                List.of(node.state().watch(FLEETS, this::changed), node.state().watch(Quotas.PREFIX, this::changed));
     }
 
     public InstanceLogs logs() {
@@ -109,6 +115,10 @@ public final class Agent implements AutoCloseable {
 
     public boolean isEnabled() {
         return config.enabled();
+    }
+
+    public Quotas quotas() {
+        return quotas;
     }
 
     public Containers containers() {
@@ -161,16 +171,32 @@ public final class Agent implements AutoCloseable {
         return capacities.callEach(nodes, true, TIMEOUT).join();
     }
 
-    private int slots(Capacity need) {
-        return specs().stream()
-                .map(Capacity::neededBy)
-                .reduce(capacity(), Capacity::minus)
-                .slots(need);
+    /** Returns how many more processes of a target fit on this node, and into the quota of its application. */
+    private int slots(String target, Capacity need) {
+        Capacity total = capacity();
+        List<ProcessSpec> running = specs();
+        int slots = remainder(total, running.stream()).slots(need);
+        if (!ServiceTarget.isOne(target)) {
+            return slots;
+        }
+        String application = target.substring(0, target.indexOf('.'));
+        Stream<ProcessSpec> own = running.stream().filter(each -> application.equals(each.application()));
+        return Math.min(slots, remainder(quotas.of(application).of(total), own).slots(need));
+    }
+
+    private static Capacity remainder(Capacity total, Stream<ProcessSpec> running) {
+        return running.map(Capacity::neededBy).reduce(total, Capacity::minus);
+    }
+
+    /** Returns whether this node could start such a process now. */
+    public boolean hasRoom(String target, ProcessSpec spec) {
+        return slots(target, Capacity.neededBy(spec)) > 0;
     }
 
     /** Returns how many such processes each of the nodes could start now; nothing for one that does not respond. */
     public Map<NodeId, Integer> freeSlots(Collection<NodeId> nodes, ProcessSpec spec) {
-        return reports(nodes, new Query("", false, Capacity.neededBy(spec))).entrySet().stream()
+        String target = ServiceTarget.nameOf(spec.application(), "");
+        return reports(nodes, new Query(target, false, Capacity.neededBy(spec))).entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().free));
     }
 
@@ -218,6 +244,10 @@ public final class Agent implements AutoCloseable {
 
     private synchronized void follow(Map<String, Fleet> current) {
         fleets = current;
+        quotas.refresh(specs().stream()
+                .map(ProcessSpec::application)
+                .filter(name -> !name.isEmpty())
+                .collect(Collectors.toSet()));
         processes.values().removeIf(each -> each.phase() == Phase.STOPPED);
         ports.keySet().retainAll(processes.keySet());
         Set<String> wanted = new HashSet<>();
@@ -225,7 +255,7 @@ public final class Agent implements AutoCloseable {
                 .filter(each -> !each.stopping())
                 .forEach(each -> {
                     wanted.add(each.id());
-                    if (!processes.containsKey(each.id()) && slots(Capacity.neededBy(fleet.specOf(each))) > 0) {
+                    if (!processes.containsKey(each.id()) && hasRoom(target, fleet.specOf(each))) {
                         ManagedProcess process = new ManagedProcess(this, target, each.id(), fleet.specOf(each));
                         processes.put(each.id(), process);
                         process.start();
@@ -256,7 +286,7 @@ public final class Agent implements AutoCloseable {
                 .map(each -> InstanceStatus.withoutProcess(each.id(), self, Phase.STOPPED));
         return new Report(
                 config.enabled(),
-                slots(Objects.requireNonNullElse(query.need, new Capacity(1, 0, 0, false))),
+                slots(query.target, Objects.requireNonNullElse(query.need, new Capacity(1, 0, 0, false))),
                 Stream.concat(running, stopped).toList());
     }
 
@@ -325,7 +355,7 @@ public final class Agent implements AutoCloseable {
     /** A node has little time to stop, so this does not wait for the instances' own timeouts. */
     @Override
     public void close() {
-        unwatch.run();
+        unwatch.forEach(Runnable::run);
         executions.forEach(Execution::abandon);
         if (!processes.isEmpty()) {
             publish(List.of());

@@ -126,6 +126,18 @@ public final class Containers {
                                 .collect(Collectors.joining("\n")));
     }
 
+    /** Returns the size of what a container has written to its own file system; 0 if it does not run. */
+    long writtenBytes(String name) {
+        try {
+            return Long.parseLong(run(TIMEOUT, "container", "inspect", "--size", "--format", "{{.SizeRw}}", name));
+        } catch (Refusal | NumberFormatException _) {
+            return 0;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return 0;
+        }
+    }
+
     /** Returns the command that kills a container. Killing the runtime's process does not. */
     List<String> removal(String name) {
         return List.of(config.containerRuntime(), "rm", "--force", name);

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.autoscale.spec.ApplicationQuota;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.autoscale.spec.Target;
 import meridian.component.Formats;
@@ -15,11 +16,24 @@ public final class Fit {
     private final String region;
     private final List<Capacity> free;
     private final boolean isEnabled;
+    private final String memorySetting;
+    private final String instancesSetting;
 
     public Fit(String region, Collection<Capacity> nodes) {
+        this(region, nodes, "autoscale.process.memory-max", "autoscale.process.instances-max");
+    }
+
+    private Fit(String region, Collection<Capacity> nodes, String memorySetting, String instancesSetting) {
+        this.memorySetting = memorySetting;
+        this.instancesSetting = instancesSetting;
         this.region = region;
         this.free = new ArrayList<>(nodes);
         this.isEnabled = nodes.stream().anyMatch(node -> node.instances() > 0);
+    }
+
+    /** Returns the check against an application's part of each node. */
+    public static Fit ofQuota(String region, Collection<Capacity> nodes, ApplicationQuota quota) {
+        return new Fit(region, nodes.stream().map(quota::of).toList(), "quota.memory", "quota.instances");
     }
 
     /** Returns the problem of a region in which no node has the process driver. */
@@ -91,11 +105,11 @@ public final class Fit {
         long milliCpus = free.stream().mapToLong(Capacity::milliCpus).max().orElse(0);
         String lack = need.memoryBytes() > memory
                 ? Formats.bytes(need.memoryBytes()) + " for " + what + "; the most that one has left is "
-                        + Formats.bytes(memory) + " (autoscale.process.memory-max)"
+                        + Formats.bytes(memory) + " (" + memorySetting + ")"
                 : need.milliCpus() > milliCpus
                         ? need.milliCpus() / 1000.0 + " CPUs for " + what + "; the most that one has left is "
                                 + milliCpus / 1000.0 + " (autoscale.process.cpus-max)"
-                        : "a slot with enough memory and CPUs for " + what + " (autoscale.process.instances-max)";
+                        : "a slot with enough memory and CPUs for " + what + " (" + instancesSetting + ")";
         return start + "no node has " + lack;
     }
 }

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.DiskReserve;
 import meridian.base.Ticker;
 import meridian.cluster.Site;
 import meridian.cluster.SystemState;
@@ -23,6 +24,7 @@ import meridian.component.Telemetry;
 import meridian.server.ChildCommand;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.server.sandbox.DiskLimit;
 import meridian.server.sandbox.Sandbox;
 
 /** One start of an instance or a run: its sandbox or container, its variables and its command line. */
@@ -80,6 +82,9 @@ final class Launch {
             sandbox.unconfined().inOwnSession().onEnd(() -> agent.containers().remove(container));
         } else {
             confine(sandbox, port);
+        }
+        if (spec.origin() != null) {
+            applyQuota(sandbox);
         }
     }
 
@@ -182,6 +187,21 @@ final class Launch {
                 .ifPresent(assigned::putAll);
         assigned.putAll(inputs.secrets);
         return assigned;
+    }
+
+    private void applyQuota(Sandbox sandbox) {
+        Quotas.Limits limits = agent.quotas().limitsOf(spec.application());
+        DiskReserve reserve = agent.node.diskAlarm().reserve();
+        if (spec.image().isPresent()) {
+            sandbox.disk(DiskLimit.ofContainer(
+                    limits.temporaryFiles(), reserve, () -> agent.containers().writtenBytes(container)));
+        } else {
+            sandbox.memory(limits.memory())
+                    .disk(DiskLimit.ofFolder(
+                            limits.temporaryFiles(),
+                            reserve.in(temporary),
+                            spec.allowance().write().isEmpty()));
+        }
     }
 
     /** An instance serves clients, so it connects to anything. */

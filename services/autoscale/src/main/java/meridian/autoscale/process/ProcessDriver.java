@@ -113,10 +113,10 @@ public final class ProcessDriver implements Driver {
         if ((current.active().size() < desired || canary.isPresent())
                 && !current.hasCapacity()
                 && current.active().size() == fleet.assignments().size()) {
-            return Optional.of(
-                    new Condition(
-                            Condition.State.QUOTA_EXCEEDED,
-                            "no node of the region has room for an instance; see instances-max, memory-max and cpus-max in autoscale.process"));
+            return Optional.of(new Condition(
+                    Condition.State.QUOTA_EXCEEDED,
+                    "no node of the region has room for an instance; see instances-max, memory-max and cpus-max in autoscale.process"
+                            + (spec.origin() == null ? "" : ", and the application's quota")));
         }
         return Optional.of(current.outdated().size())
                 .filter(count -> count > 0)

@@ -143,6 +143,11 @@ public record ProcessSpec(
         return Objects.requireNonNullElse(sandbox, Allowance.DEFAULT);
     }
 
+    /** Returns an empty string for a process that belongs to none. */
+    public String application() {
+        return origin == null ? "" : origin.application();
+    }
+
     public Optional<String> image() {
         return Optional.ofNullable(origin).map(Origin::image);
     }

@@ -149,14 +149,16 @@ public final class BuildArchive {
      * Checks an archive, and unpacks it. All users can read the result.
      *
      * @param into an empty folder; nothing to only check it
+     * @return the number of its entries
      * @throws IllegalArgumentException if the archive is invalid
      */
-    public static void read(InputStream from, Optional<Path> into) throws IOException {
+    public static int read(InputStream from, Optional<Path> into) throws IOException {
         DataInputStream in = new DataInputStream(from);
 
         Deque<OpenFolder> folders = new ArrayDeque<>(List.of(new OpenFolder("", Bytes.EMPTY)));
+        int count = 0;
         try {
-            for (int count = 0, type = in.readUnsignedByte(); type != END; count++, type = in.readUnsignedByte()) {
+            for (int type = in.readUnsignedByte(); type != END; count++, type = in.readUnsignedByte()) {
                 Declaration.require(count < ENTRIES_MAX, "it has more than " + ENTRIES_MAX + " files");
                 String name = in.readUTF();
                 long size = in.readLong();
@@ -173,6 +175,7 @@ public final class BuildArchive {
             throw new IllegalArgumentException("it is damaged: " + e, e);
         }
         Declaration.require(in.read() < 0, "it has data after its end");
+        return count;
     }
 
     /** @param last the name of its previous entry */

@@ -7,7 +7,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -23,8 +26,13 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import meridian.autoscale.process.Quotas;
+import meridian.base.Bytes;
 import meridian.base.Hashes;
+import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
+import meridian.cluster.Rpc;
+import meridian.cluster.Table;
 import meridian.component.Buckets;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -34,6 +42,7 @@ import meridian.server.Refusal;
 import meridian.server.RequestMemory;
 import meridian.server.Tasks;
 import meridian.server.streaming.PieceInput;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,16 +53,39 @@ public final class BuildStore {
     private static final int PER_APPLICATION_MAX = 200;
     private static final int PARTS_READ_AHEAD = 16;
     private static final int PARTS_WRITTEN_MAX = 16;
+    private static final long BLOCK_BYTES = 4 << 10;
+    private static final Duration RPC_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A build that no release has used may be deleted for a newer one after this time. */
+    private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     private final NodeContext node;
     private final long bytesMax;
+    private final Quotas quotas;
+    private final Rpc<Boolean, Long> spareDisk;
     private final Semaphore writeSlots = new Semaphore(PARTS_WRITTEN_MAX);
 
     /** The parts that this node is storing, by their keys. */
     private final Map<String, CompletableFuture<?>> writes = new ConcurrentHashMap<>();
 
-    /** @param usedMillis when it was last uploaded or applied */
-    record Build(long size, long usedMillis, boolean complete) {
+    /**
+     * @param usedMillis when it was last uploaded or applied
+     * @param files null until it has been verified, and for a build of 1.0.0
+     */
+    record Build(
+            long size,
+            long usedMillis,
+            boolean complete,
+            @Nullable Integer files) {
+        Build usedAt(long millis) {
+            return new Build(size, millis, complete, files);
+        }
+
+        /** Estimates its size once it is unpacked, when each file takes at least a block. */
+        long diskBytes() {
+            return size + (files == null ? 0 : BLOCK_BYTES * files);
+        }
+
         int parts() {
             return (int) Math.ceilDiv(size, BuildApi.PART_BYTES);
         }
@@ -63,7 +95,12 @@ public final class BuildStore {
         }
     }
 
-    public BuildStore(NodeContext node, long bytesMax) {
+    public BuildStore(NodeContext node, long bytesMax, Quotas quotas) {
+        this.quotas = quotas;
+        this.spareDisk = node.cluster()
+                .rpc(
+                        Rpc.Spec.of("deploy-spare-disk", Boolean.class, Long.class),
+                        _ -> node.diskAlarm().reserve().spare());
         this.node = node;
         this.bytesMax = bytesMax;
     }
@@ -91,7 +128,11 @@ public final class BuildStore {
         return node.environment().clock().unixMillis();
     }
 
-    public BuildApi.Missing begin(BuildApi.Begin upload) {
+    /**
+     * @param inUse the hashes of the application's builds that instances or runs may need
+     * @param released those of all its releases
+     */
+    public BuildApi.Missing begin(BuildApi.Begin upload, Set<String> inUse, Set<String> released) {
         Declaration.require(
                 upload.hash().matches("[0-9a-f]{64}") && upload.size() > 0, "The hash or the size is invalid.");
         Refusal.unless(
@@ -99,15 +140,20 @@ public final class BuildStore {
                 "The build has " + Formats.bytes(upload.size()) + ", and deploy.build-max allows "
                         + Formats.bytes(bytesMax) + ".");
         JsonRow<Build> row = row(upload.name(), upload.hash());
+        if (!row.get().map(Build::complete).orElse(false)) {
+            makeRoom(upload, inUse, released);
+        }
         Build build = node.state().transact(txn -> {
             Optional<Build> old = row.get(txn);
+            boolean isComplete = old.isPresent() && old.get().complete;
+            // The parts of a larger upload with the same hash may still be stored.
             Refusal.unless(
-                    old.isPresent() || row(upload.name(), "").below().size() < PER_APPLICATION_MAX,
-                    "An application has at most " + PER_APPLICATION_MAX
-                            + " builds: wait until unused ones have expired.");
-            Build next = old.filter(Build::complete)
-                    .map(each -> new Build(each.size, now(), true))
-                    .orElse(new Build(upload.size(), now(), false));
+                    old.isEmpty() || isComplete || old.get().size == upload.size(),
+                    "A build with this hash and another size is being uploaded.");
+            Build next = isComplete ? old.get().usedAt(now()) : new Build(upload.size(), now(), false, null);
+            if (!isComplete) {
+                requireQuota(txn, upload.name(), upload.hash(), next);
+            }
             row.put(txn, next);
             return next;
         });
@@ -116,6 +162,61 @@ public final class BuildStore {
         }
         buckets().create(Buckets.SYSTEM);
         return new BuildApi.Missing(false, missingParts(upload.name(), upload.hash(), build));
+    }
+
+    /** Returns an application's builds by their hashes, except for one. */
+    private Map<String, Build> others(String application, String hash) {
+        Map<String, Build> others = new HashMap<>(row(application, "").below());
+        others.remove(hash);
+        return others;
+    }
+
+    private static long diskBytes(Collection<Build> builds) {
+        return builds.stream().mapToLong(Build::diskBytes).sum();
+    }
+
+    /** Deletes the oldest unused builds until the new one fits into the quota, and checks that it fits on the nodes' disks. */
+    private void makeRoom(BuildApi.Begin upload, Set<String> inUse, Set<String> released) {
+        Map<String, Build> others = others(upload.name(), upload.hash());
+        long room = quotas.of(upload.name()).buildBytes() - upload.size();
+        List<Map.Entry<String, Build>> oldestFirst = Map.copyOf(others).entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> each.getValue().usedMillis))
+                .toList();
+        for (Map.Entry<String, Build> each : oldestFirst) {
+            boolean isAbandoned = each.getValue().usedMillis < now() - ABANDONED_AFTER.toMillis();
+            boolean isUnused = !inUse.contains(each.getKey()) && (isAbandoned || released.contains(each.getKey()));
+            if (isUnused && room >= 0 && diskBytes(others.values()) > room) {
+                delete(upload.name(), each.getKey(), each.getValue());
+                others.remove(each.getKey());
+            }
+        }
+        // A node may store a build, and also unpack it.
+        long needed = 2
+                * (upload.size()
+                        + diskBytes(others.values().stream()
+                                .filter(each -> !each.complete)
+                                .toList()));
+        spareDisk
+                .callAll(true, RPC_TIMEOUT)
+                .join()
+                .forEach((member, spare) -> Refusal.unless(
+                        spare >= needed,
+                        "The disk of " + member + " is too full for a build of " + Formats.bytes(upload.size()) + "."));
+    }
+
+    private void requireQuota(Table.Txn txn, String application, String hash, Build build) {
+        // The scan makes the transaction fail if another upload begins meanwhile.
+        var _ = txn.scan(KeyRange.prefix(Bytes.utf8(PREFIX + application + "/")), Integer.MAX_VALUE);
+        Collection<Build> others = others(application, hash).values();
+        Refusal.unless(
+                others.size() < PER_APPLICATION_MAX,
+                "An application has at most " + PER_APPLICATION_MAX + " builds: wait until unused ones have expired.");
+        long max = quotas.of(application).buildBytes();
+        Refusal.unless(
+                diskBytes(others) + build.diskBytes() <= max,
+                "The build takes " + Formats.bytes(build.diskBytes()) + ", and the application's other builds "
+                        + Formats.bytes(diskBytes(others)) + ". That exceeds quota.builds (" + Formats.bytes(max)
+                        + "), which root can raise.");
     }
 
     private List<Integer> missingParts(String application, String hash, Build build) {
@@ -177,16 +278,20 @@ public final class BuildStore {
                 Formats.count(missing, "part")
                         + " of the build could not be stored; node.log has the error. Upload it again to continue.");
         RequestMemory.charge((long) Math.min(build.parts(), PARTS_READ_AHEAD) * BuildApi.PART_BYTES);
+        int files;
         try {
-            read(application, hash, build, Optional.empty());
+            files = read(application, hash, build, Optional.empty());
         } catch (IllegalArgumentException e) {
             delete(application, hash, build);
             throw new Refusal(Refusal.Code.INVALID, "The build was discarded: " + e.getMessage() + ".");
         }
-        node.state()
-                .update(txn -> row(application, hash)
-                        .get(txn)
-                        .ifPresent(old -> row(application, hash).put(txn, new Build(old.size, now(), true))));
+        Build verified = new Build(build.size, now(), true, files);
+        node.state().update(txn -> {
+            if (row(application, hash).get(txn).isPresent()) {
+                requireQuota(txn, application, hash, verified);
+                row(application, hash).put(txn, verified);
+            }
+        });
     }
 
     /** Refuses a build that is missing, and otherwise postpones its expiry. */
@@ -197,20 +302,25 @@ public final class BuildStore {
                     .filter(Build::complete)
                     .orElseThrow(() -> new Refusal("build " + hash
                             + " has expired, or was never uploaded: apply a file that names its files"));
-            row(application, hash).put(txn, new Build(build.size, now(), true));
+            row(application, hash).put(txn, build.usedAt(now()));
         });
     }
 
     /** Unpacks a build into an empty folder, and verifies its hash. After a failure the folder must be deleted. */
     void unpack(String application, String hash, Path into) {
+        Build build = require(application, hash);
+        Refusal.unless(
+                node.diskAlarm().reserve().in(into).available() >= build.diskBytes(),
+                "the node's disk is too full for its build");
         try {
-            read(application, hash, require(application, hash), Optional.of(into));
+            var _ = read(application, hash, build, Optional.of(into));
         } catch (IllegalArgumentException e) {
             throw new Refusal("its build cannot be used: " + e.getMessage());
         }
     }
 
-    private void read(String application, String hash, Build build, Optional<Path> into) {
+    /** Returns the number of its files. */
+    private int read(String application, String hash, Build build, Optional<Path> into) {
         ObjectSource objects = node.services()
                 .find(ObjectSource.class)
                 .orElseThrow(() -> new Refusal("its node runs no object storage: see files.startup"));
@@ -219,8 +329,9 @@ public final class BuildStore {
         IntFunction<byte[]> fetch = part -> objects.find(Buckets.SYSTEM, folder(application, hash) + part)
                 .map(object -> object.content().read(0, (int) object.size()))
                 .orElseThrow(() -> new IllegalArgumentException("its part " + part + " is missing"));
+        int files;
         try (InputStream in = new DigestInputStream(new PieceInput(readAhead(build.parts(), fetch)), digest)) {
-            BuildArchive.read(in, into);
+            files = BuildArchive.read(in, into);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (CompletionException e) {
@@ -229,6 +340,7 @@ public final class BuildStore {
         Declaration.require(
                 HexFormat.of().formatHex(digest.digest()).equals(hash),
                 "its content does not match its hash, perhaps because files have changed during the upload");
+        return files;
     }
 
     /** Parts may be in other regions, so several are requested at a time. */
@@ -264,7 +376,7 @@ public final class BuildStore {
     /** It is marked as incomplete first, so that no release begins to use it. Its row goes last, so that an interrupted deletion is found again. */
     private void delete(String application, String hash, Build seen) {
         JsonRow<Build> row = row(application, hash);
-        Build marked = new Build(seen.size, seen.usedMillis, false);
+        Build marked = new Build(seen.size, seen.usedMillis, false, seen.files);
         boolean unchanged = node.state().transact(txn -> {
             boolean same = row.get(txn).equals(Optional.of(seen));
             if (same) {

@@ -17,9 +17,11 @@ import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.command.Text;
 import meridian.command.Waiting;
+import meridian.component.api.ResourceCommands;
 import meridian.component.api.TokenApi;
 import meridian.deploy.DeployApi;
 import meridian.deploy.StatusReader;
+import meridian.deploy.spec.QuotaKind;
 import meridian.deploy.state.Release;
 import meridian.node.application.ApplicationApi;
 import meridian.node.application.RunFollower;
@@ -79,6 +81,13 @@ public final class AppCommands {
                                 Kind.written(run.state()),
                                 run.done() + " of " + run.steps(),
                                 AppText.firstLine(run.activity()))),
+                CommandEntry.group(
+                        "quota",
+                        "Manages what applications may use of the nodes.",
+                        () -> new ResourceCommands<>(QuotaKind.KIND, "app quota", "shop")
+                                .examples("create", "--memory 8GiB")
+                                .examples("set", "--temporary-files 10GiB")
+                                .with()),
                 CommandEntry.of("token", () -> new Token()),
                 CommandEntry.of("delete", () -> new Delete()));
     }

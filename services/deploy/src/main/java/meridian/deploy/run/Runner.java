@@ -108,7 +108,10 @@ public final class Runner {
                 .programs()
                 .processes()
                 .get(key.job);
-        if (process != null && change(key, Run.State.PENDING::equals, found -> found.started(now()))) {
+        // The leader may have placed several runs into the last slot. It moves those that stay pending.
+        if (process != null
+                && agent.hasRoom(ServiceTarget.nameOf(key.application, key.job), process)
+                && change(key, Run.State.PENDING::equals, found -> found.started(now()))) {
             start(
                     key,
                     run,

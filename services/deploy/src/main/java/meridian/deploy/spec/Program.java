@@ -39,6 +39,9 @@ public final class Program {
 
     private static final long MEMORY_BYTES_MIN = 16 << 20;
 
+    /** The node cannot measure a container, so only a reservation counts it against the application's quota. */
+    private static final long IMAGE_MEMORY_BYTES = 512 << 20;
+
     private Program() {}
 
     /** @param serves whether it is a service */
@@ -67,8 +70,11 @@ public final class Program {
         fields.values("secrets", VARIABLE, "The secrets that it gets as variables.")
                 .forEach(name -> secrets.put(name, 0L));
 
-        long memory = fields.optional("memory", Kinds.BYTES, "Its limit, which is reserved on its node.")
-                .orElse(Long.MAX_VALUE);
+        long memory = fields.optional(
+                        "memory",
+                        Kinds.BYTES,
+                        "Its limit, which is reserved on its node (default for an image: 512MiB).")
+                .orElse(image.isPresent() ? IMAGE_MEMORY_BYTES : Long.MAX_VALUE);
         fields.check(memory >= MEMORY_BYTES_MIN, "memory", "memory must be at least 16MiB");
         Optional<Double> cpus =
                 fields.optional("cpus", ProcessSpec.CPUS, "Its limit in cores, which is reserved on its node.");

@@ -1,6 +1,8 @@
 package meridian.deploy.state;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,8 @@ public final class DeployState {
 
     private static final int RELEASES_KEPT = 50;
     private static final Duration RUNS_OF_REMOVED_KEPT = Duration.ofDays(7);
+    private static final int REMOVED_WITH_RUNS_KEPT = 20;
+    private static final int NAMES_WITH_RUNS_MAX = 100;
     private static final int DIFFERENCES_MAX = 300;
 
     private final SystemState state;
@@ -244,17 +248,31 @@ public final class DeployState {
         Set<String> names = Stream.of(deployment.current(), deployment.newest())
                 .flatMap(number -> release(application, number).programs().processes().keySet().stream())
                 .collect(Collectors.toSet());
-        runsOf(application).keySet().stream()
-                .filter(job -> !names.contains(job))
-                .forEach(job -> state.update(txn -> {
+        Map<String, Runs> removed = new HashMap<>(runsOf(application));
+        removed.keySet().removeAll(names);
+        removed.values().removeIf(runs -> !runs.active().isEmpty());
+        List<Map.Entry<String, Runs>> newestFirst = removed.entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> -each.getValue().changedMillis()))
+                .toList();
+        long expired = clock.unixMillis() - RUNS_OF_REMOVED_KEPT.toMillis();
+        for (int i = 0; i < newestFirst.size(); i++) {
+            JsonRow<Runs> row = runs(application, newestFirst.get(i).getKey());
+            Runs seen = newestFirst.get(i).getValue();
+            if (i >= REMOVED_WITH_RUNS_KEPT || seen.changedMillis() < expired) {
+                state.update(txn -> {
                     if (deployment(application).get(txn).equals(Optional.of(deployment))
-                            && runs(application, job).get(txn).orElse(Runs.NONE).runs().stream()
-                                    .allMatch(run -> !run.state().isActive()
-                                            && run.changedMillis()
-                                                    < clock.unixMillis() - RUNS_OF_REMOVED_KEPT.toMillis())) {
-                        runs(application, job).delete(txn);
+                            && row.get(txn).equals(Optional.of(seen))) {
+                        row.delete(txn);
                     }
-                }));
+                });
+            }
+        }
+    }
+
+    /** An active run keeps its release and its job's row from being deleted, so their number needs a limit too. */
+    public boolean hasTooManyOldRuns(String application) {
+        return runsOf(application).size() > NAMES_WITH_RUNS_MAX
+                || inUse(application).size() > RELEASES_KEPT;
     }
 
     /** Makes the nodes stop an application's runs, and start no further ones. Returns its fencing token. */

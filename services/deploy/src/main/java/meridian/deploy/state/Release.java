@@ -2,6 +2,9 @@ package meridian.deploy.state;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.deploy.spec.Programs;
 import meridian.server.config.Kind;
 
@@ -35,6 +38,14 @@ public record Release(
         public String label() {
             return Kind.written(this);
         }
+    }
+
+    /** Returns the hashes of the builds that these releases have. */
+    public static Set<String> buildsOf(List<Release> releases) {
+        return releases.stream()
+                .flatMap(release -> release.programs.origins())
+                .flatMap(origin -> Stream.ofNullable(origin.build()))
+                .collect(Collectors.toSet());
     }
 
     public Release ended(State outcome, String text) {

@@ -39,6 +39,11 @@ public record Runs(String schedule, long scheduledMillis, List<Run> runs) {
         return runs.stream().filter(each -> each.number() == number).findFirst();
     }
 
+    /** Returns when a run has last changed its state; 0 if there is none. */
+    long changedMillis() {
+        return runs.stream().mapToLong(Run::changedMillis).max().orElse(0);
+    }
+
     public List<Run> active() {
         return runs.stream().filter(each -> each.state().isActive()).toList();
     }

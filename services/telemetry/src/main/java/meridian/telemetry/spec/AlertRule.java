@@ -31,7 +31,7 @@ public record AlertRule(
         @JsonProperty("for") String pendingFor,
         List<String> receivers) {
 
-    static final Kind<String> PERIOD = asWritten(Kinds.PERIOD);
+    static final Kind<String> PERIOD = Kinds.PERIOD.asWritten();
 
     private static final Kind<String> SHARE = matching("a percentage such as 5%", "5%", "\\d{1,2}(\\.\\d{1,4})?%");
     private static final Kind<String> NUMBER = matching("a number", "100", "-?\\d{1,18}(\\.\\d{1,18})?");
@@ -51,7 +51,7 @@ public record AlertRule(
                 fields.optional("below", NUMBER, "The metric's lower limit.").orElse(null),
                 fields.optional(
                                 "statistic",
-                                asWritten(Kind.oneOf(Statistic.class)),
+                                Kind.oneOf(Statistic.class).asWritten(),
                                 "For latency p50, p95 (the default) or p99. A metric's default depends on its type.")
                         .orElse(null),
                 fields.optional(
@@ -66,7 +66,7 @@ public record AlertRule(
                 fields.value("window", PERIOD, "5m", "The time over which the value is computed; at most 1h."),
                 fields.value(
                         "for",
-                        asWritten(Kinds.PERIOD_OR_NONE),
+                        Kinds.PERIOD_OR_NONE.asWritten(),
                         "0s",
                         "How long the condition must hold before it fires."),
                 fields.values("receivers", Kinds.NAME, "Names in the nodes' `telemetry.receivers`."));
@@ -90,20 +90,6 @@ public record AlertRule(
                 "is p50, p95 or p99 for latency, and an error rate has none");
         fields.check(Amount.duration(rule.window).compareTo(WINDOW_MAX) <= 0, "window", "is at most 1h");
         return rule;
-    }
-
-    /** Returns a kind that checks a value like the given one, and keeps its text. */
-    static Kind<String> asWritten(Kind<?> kind) {
-        return new Kind<>(
-                kind.expects(),
-                kind.example(),
-                kind.schema(),
-                kind.choices(),
-                text -> {
-                    var _ = kind.parser().apply(text);
-                    return text;
-                },
-                "");
     }
 
     private static Kind<String> matching(String expects, String example, String pattern) {

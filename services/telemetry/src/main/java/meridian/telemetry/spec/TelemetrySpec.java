@@ -33,7 +33,7 @@ public record TelemetrySpec(
                                     .orElse(null),
                             fields.optional(
                                             "quota",
-                                            AlertRule.asWritten(Kinds.BYTES),
+                                            Kinds.BYTES.asWritten(),
                                             "The size at which its oldest data is deleted (default: the nodes' `telemetry.quota`).")
                                     .orElse(null),
                             fields.named("alerts", AlertRule::read, "Alerts, by names of your choice."));

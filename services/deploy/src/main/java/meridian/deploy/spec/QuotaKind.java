@@ -1,0 +1,45 @@
+package meridian.deploy.spec;
+
+import java.util.Optional;
+import meridian.autoscale.spec.ApplicationQuota;
+import meridian.component.api.Declaration;
+import meridian.component.api.Releases;
+import meridian.component.api.ResourceKind;
+import meridian.component.api.ResourceKind.NoStatus;
+import meridian.node.application.ApplicationFile;
+import meridian.paxos.Content;
+import meridian.server.config.Fields;
+
+/** The section {@code quota} of an application file. */
+public final class QuotaKind extends ResourceKind<ApplicationQuota, ResourceKind.NoStatus> {
+    public static final QuotaKind KIND = new QuotaKind();
+
+    private QuotaKind() {
+        super("quotas", "quota", Releases.PERMISSION, NoStatus.class);
+    }
+
+    @Override
+    public Content content() {
+        return Content.SINGLE;
+    }
+
+    @Override
+    public String section() {
+        return "quota";
+    }
+
+    @Override
+    protected ApplicationQuota read(Fields fields, Declaration declaration) {
+        return ApplicationQuota.read(fields);
+    }
+
+    @Override
+    public Optional<String> nameProblem(String name) {
+        try {
+            var _ = ApplicationFile.NAME.parser().apply(name);
+            return Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.of("expected " + ApplicationFile.NAME.expects());
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package meridian.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import meridian.base.Machine;
+import meridian.terminal.ClusterCommands;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+@Tag("node")
+@EnabledOnOs(OS.LINUX)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class QuotaTest {
+    private static final String JOB = "jobs: {job: {command: [id], overlap: allow, timeout: 1m}}";
+    private static final String WRITE_20_MIB = "head -c 20M /dev/zero >";
+
+    @AutoClose
+    private final AppCluster app = new AppCluster("", "deploy: {run-lease: 20s}", "eu");
+
+    private final ClusterCommands commands = app.commands;
+
+    @AfterEach
+    void deleteApplication() {
+        app.cluster.setFreeDisk(0, 1);
+        commands.run("app delete shop --yes");
+    }
+
+    private String fails(String script) {
+        return commands.fails(List.of("app", "run", "shop", "job", "--", script));
+    }
+
+    private void start(String script) {
+        commands.pipe("", "app", "run", "shop", "job", "--no-wait", "--", script);
+    }
+
+    @Test
+    void a_process_is_killed_when_its_temporary_files_exceed_the_quota_and_they_are_deleted() {
+        app.deploy("one", "quota: {temporary-files: 32MiB}", JOB);
+
+        String output =
+                fails("cd $TMPDIR; pwd; " + WRITE_20_MIB + "a; exec 5<a; rm a; " + WRITE_20_MIB + "b; sleep 600");
+
+        assertThat(output).contains("its application's files exceeded quota.temporary-files (32 MiB)");
+        assertThat(Path.of(output.lines().findFirst().orElseThrow()))
+                .isAbsolute()
+                .doesNotExist();
+        assertThat(fails("head -c 40M /dev/zero >$TMPDIR/a")).containsAnyOf("File size limit", "quota.temporary-files");
+    }
+
+    @Test
+    void temporary_files_and_builds_stay_out_of_the_disk_reserve() {
+        app.deploy("one", JOB);
+        start(WRITE_20_MIB + "$TMPDIR/a; echo written; sleep 600");
+        start("echo quiet; sleep 600");
+        commands.until("app logs shop", "(?s)(?=.*written)(?=.*quiet)");
+
+        // The reserve is a tenth, so the node itself still has room.
+        app.cluster.setFreeDisk(0, 0.12);
+
+        commands.until("app runs shop", "job-1 .* failed .* a disk that is nearly full");
+        assertThat(commands.done("app runs shop")).containsPattern("job-2 .* running");
+        assertThat(app.cluster.node(0).diskAlarm().refusal()).isEmpty();
+        assertThat(app.failToDeploy("one", "jobs: {job: {build: web, command: [id]}}"))
+                .contains("The disk of n1 is too full");
+    }
+
+    @Test
+    void processes_without_a_limit_of_their_own_share_the_memory_of_the_quota() {
+        app.deploy("one", "quota: {memory: 200MiB}", JOB);
+        String script =
+                "node -e 'const held = Buffer.alloc(%d << 20, 1); console.log(\"holds\"); setInterval(() => held.length, 1000)'";
+        start(script.formatted(80));
+        commands.until("app logs shop", "holds");
+
+        assertThat(fails(script.formatted(130))).contains("its application exceeded quota.memory (200 MiB)");
+        assertThat(commands.done("app runs shop")).containsPattern("job-1 .* running");
+    }
+
+    @Test
+    void a_release_that_exceeds_the_quota_is_refused_and_further_runs_wait() {
+        String service = "services: {worker: {command: [sleep, 600], health: none, %s}}";
+        assertThat(app.failToDeploy("one", service.formatted("memory: 300MiB")))
+                .contains("the further instance that a rollout starts", "quota.memory");
+        assertThat(app.failToDeploy("one", service.formatted("instances: {min: 20}")))
+                .contains("quota.instances");
+
+        app.deploy("one", JOB);
+        commands.done("app quota set shop --instances 1");
+        start("sleep 600");
+        start("echo second");
+        commands.until("app runs shop", "job-1 .* running");
+        assertThat(commands.done("app runs shop")).containsPattern("job-2 .* pending");
+
+        commands.done("app quota set shop --instances 2");
+        commands.until("app runs shop", "job-2 .* succeeded");
+    }
+
+    @Test
+    void the_oldest_unused_builds_make_room_for_a_new_one_within_the_quota() {
+        String[] sections = {"quota: {builds: 2500KiB}", "jobs: {job: {build: web, command: [id]}}"};
+        for (String letter : List.of("a", "b", "c")) {
+            app.deploy(letter.repeat(1 << 20), sections);
+        }
+
+        assertThat(commands.fails("app rollback shop --to 1")).contains("has expired");
+        commands.done("app rollback shop --to 2");
+        assertThat(app.failToDeploy("d".repeat(2 << 20), sections)).contains("exceeds quota.builds");
+    }
+
+    @Test
+    void a_build_of_many_empty_files_counts_with_its_size_on_a_disk() throws IOException {
+        app.deploy("one", "quota: {builds: 1MiB}");
+        for (int i = 0; i < 300; i++) {
+            Files.createFile(app.cluster.home().resolve("web/empty-" + i));
+        }
+
+        assertThat(app.failToDeploy("one", "quota: {builds: 1MiB}", "jobs: {job: {build: web, command: [id]}}"))
+                .contains("exceeds quota.builds");
+        Machine.disk().delete(app.cluster.home().resolve("web"));
+    }
+}
