@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import meridian.base.Bytes;
 import meridian.testkit.Await;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,9 +33,8 @@ class ContainerTest {
                 """.formatted(folder, version))).contains("sha256:");
     }
 
-    @Test
-    void an_image_is_pinned_runs_within_its_limit_and_leaves_no_container(@TempDir Path keys, @TempDir Path image)
-            throws IOException {
+    @BeforeAll
+    static void requirePodman() throws IOException {
         assumeTrue(
                 System.getenv("CI") != null
                         || shell("command -v podman; command -v busybox")
@@ -42,6 +42,38 @@ class ContainerTest {
                                         .count()
                                 == 2,
                 "it needs podman and busybox-static");
+    }
+
+    @Test
+    void the_digest_of_an_image_does_not_select_it_from_another_repository(@TempDir Path image) throws IOException {
+        createImage(image, "theirs");
+        String digest = shell("podman image inspect --format {{.Digest}} localhost/meridian-test:1");
+
+        try (AppCluster app = new AppCluster(OPTIONS, "", "eu")) {
+            assertThat(app.failToDeploy("", "jobs: {probe: {image: 'localhost/mine@" + digest + "'}}"))
+                    .contains("localhost/mine has no image with this digest");
+            assertThat(app.deploy("", "jobs: {probe: {image: 'localhost/meridian-test@" + digest + "'}}"))
+                    .contains("Release 1 of");
+        }
+    }
+
+    @Test
+    void a_container_that_fills_its_file_system_is_killed(@TempDir Path image) throws IOException {
+        createImage(image, "one");
+
+        try (AppCluster app = new AppCluster(OPTIONS, "", "eu")) {
+            app.deploy(
+                    "",
+                    "quota: {temporary-files: 32MiB, memory: 1GiB}",
+                    "jobs: {fill: {image: 'localhost/meridian-test:1', timeout: 1m, command: 'for i in 1 2 3 4 5 6; do busybox dd if=/dev/zero of=/$i bs=1M count=20; done; busybox sleep 600'}}");
+
+            assertThat(app.commands.fails("app run shop fill")).contains("quota.temporary-files");
+        }
+    }
+
+    @Test
+    void an_image_is_pinned_runs_within_its_limit_and_leaves_no_container(@TempDir Path keys, @TempDir Path image)
+            throws IOException {
         String[] sections = {
             "services: {web: {image: 'localhost/meridian-test:1', secrets: [API_KEY], memory: 64MiB, route: /, watch: 0s, stop-timeout: 1s}}",
             "jobs: {probe: {image: 'localhost/meridian-test:1', memory: 32MiB, stop-timeout: 1s, env: {CONTAINERS_CONF: /absent}}}"

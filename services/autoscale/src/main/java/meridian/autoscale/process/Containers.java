@@ -45,9 +45,7 @@ public final class Containers {
 
     /** Returns a reference that always names the image which the tag names now. An image of {@code localhost/} is not pulled. */
     public String pin(String image) throws InterruptedException {
-        if (image.contains("@")) {
-            return image;
-        }
+        boolean hasDigest = image.contains("@");
         if (!image.startsWith("localhost/")) {
             var _ = run(PULL_TIMEOUT, "pull", "--quiet", image);
         }
@@ -55,6 +53,14 @@ public final class Containers {
         List<String> names = List.of(
                 run(TIMEOUT, "image", "inspect", "--format", "{{.Id}}{{range .RepoDigests}} {{.}}{{end}}", image)
                         .split("\\s+"));
+        if (hasDigest) {
+            // A runtime finds an image by its digest alone, also if the node has it only from another application's
+            // repository.
+            Refusal.unless(
+                    names.contains(repository + image.substring(image.indexOf('@'))),
+                    repository + " has no image with this digest");
+            return image;
+        }
         // Docker has no digest for an image that was built locally, only its id.
         return names.stream()
                 .filter(name -> name.startsWith(repository + "@"))
