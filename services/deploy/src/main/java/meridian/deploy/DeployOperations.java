@@ -76,6 +76,7 @@ final class DeployOperations {
     /** The audit log names the command, since no release records it. */
     private DeployApi.RunSummary run(Request request, DeployApi.NewRun wanted) {
         String application = existing(writable(request, wanted.name()));
+        parts.credentials().noteDeployment(request, application);
         Optional<Long> seconds = Optional.ofNullable(wanted.timeoutSeconds());
         Declaration.require(
                 seconds.stream().allMatch(each -> each > 0 && each <= Integer.MAX_VALUE),
@@ -141,6 +142,7 @@ final class DeployOperations {
         api.read(DeployApi.SET_SECRET, (request, wanted) -> {
             String name = writable(request, wanted.name());
             String secret = Program.VARIABLE.parser().apply(wanted.secret());
+            parts.credentials().noteDeployment(request, name);
             return request.audited(
                     "Secrets/set",
                     name + ": " + secret,

@@ -113,6 +113,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         Programs declared = programsOf(change);
         String sections = YamlTree.write(change.wanted().settings());
         Map<String, String> images = new HashMap<>();
+        parts.credentials().noteDeployment(request, application);
         Programs pinned = declared.withOrigins(origin -> pinned(origin, images, progress));
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Deployment seen = awaitIdle(application, progress);
@@ -273,6 +274,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                                 : "There is no successful release " + to + "."));
         Programs programs = earlier.programs().withOrigins(parts.secrets()::newest);
         new ReleaseChecks(parts, request, application).require(programs, true);
+        parts.credentials().noteDeployment(request, application);
         return begin(
                         application,
                         seen,
@@ -304,6 +306,15 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                         name -> service == null || name.equals(service),
                         reason)
                 .orElseThrow(() -> busy(application));
+    }
+
+    /** Runs on the leader. Replaces all instances, so that they get new tokens. Returns false if the deployment has changed meanwhile. */
+    boolean restartForCredentials(String application, Deployment seen) {
+        Release current = state.release(application, seen.current());
+        Reason reason = new Reason("", "revoked token", List.of(), current.sections());
+        return current.programs().services().isEmpty()
+                || begin(application, seen, current.programs().withOrigins(parts.secrets()::newest), _ -> true, reason)
+                        .isPresent();
     }
 
     /** Runs on the leader. Secrets that change during a rollout get one release together, after it. */
@@ -350,6 +361,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
                 "Its processes have not stopped.");
         parts.builds().deleteAll(application);
         parts.secrets().deleteAll(application);
+        parts.credentials().delete(application);
         parts.targets().forget(application);
         state.delete(application);
     }

@@ -92,6 +92,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         runs.complete(jobs.every("runs", Jobs.UNTIL_TRIGGERED, runner::reconcile));
         Job local = jobs.every("local-files", IDLE_INTERVAL, this::keepLocalFiles);
         node.residencies().onChange(local::trigger);
+        node.access().onChange(rollouts.join()::trigger);
         Job count = jobs.every("count", CLEANUP_INTERVAL, this::count);
         jobs.onLeader("cleanup", Collections.min(List.of(CLEANUP_INTERVAL, config.buildRetention())), _ -> cleanUp());
         this.unwatch = List.of(
@@ -137,9 +138,11 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
 
     private void rollOut(long term) {
         boolean isBusy = forEachStarted((application, deployment) -> {
+            boolean isReplacingTokens = parts.credentials()
+                    .advance(application, deployment, () -> releases.restartForCredentials(application, deployment));
             parts.rollouts().advance(application, deployment, term);
             releases.releaseSecrets(application, deployment);
-            return deployment.rollout() != null;
+            return deployment.rollout() != null || isReplacingTokens;
         });
         parts.rollouts().storeRoutes();
         rollouts.join().setInterval(isBusy ? ROLLOUT_INTERVAL : IDLE_INTERVAL);
@@ -283,6 +286,11 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     public Map<String, String> secrets(ProcessSpec.Origin origin) {
         requireAllowedHere(origin);
         return parts.secrets().values(origin);
+    }
+
+    @Override
+    public boolean isRetired(String application, String token) {
+        return parts.credentials().isRetired(application, token);
     }
 
     /** A failing application is a problem but not a state: one user's mistake must not block a rolling restart. */

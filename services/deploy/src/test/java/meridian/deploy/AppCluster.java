@@ -1,10 +1,10 @@
 package meridian.deploy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,7 +14,6 @@ import meridian.autoscale.driver.InstanceStatus;
 import meridian.backup.BackupComponent;
 import meridian.base.Bytes;
 import meridian.base.Machine;
-import meridian.command.HttpJson;
 import meridian.edge.GatewayComponent;
 import meridian.files.FilesComponent;
 import meridian.registry.RegistryComponent;
@@ -31,6 +30,7 @@ final class AppCluster implements AutoCloseable {
 
     final TestCluster cluster;
     final ClusterCommands commands;
+    private String rootToken = "none";
 
     /** @param settings more sections of the nodes' configuration */
     AppCluster(String process, String settings, String... regions) {
@@ -51,6 +51,11 @@ final class AppCluster implements AutoCloseable {
                         """.formatted(process, settings))
                 .start();
         this.commands = new ClusterCommands(cluster);
+    }
+
+    void enableAccessControl() {
+        commands.enableAccessControl();
+        rootToken = commands.done("token create --user root").strip();
     }
 
     static String keyIn(Path folder) {
@@ -99,10 +104,15 @@ final class AppCluster implements AutoCloseable {
     int gatewayPort() {
         return Await.await(
                 "the gateway listens",
-                () -> HttpJson.get(
-                                "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/edge/status",
-                                Duration.ofSeconds(10))
-                        .orElse(Json.object())
+                () -> Json.decode(
+                                Bytes.utf8(Http.get(
+                                                        cluster.port(0, "metrics"),
+                                                        "/api/edge/status",
+                                                        "Authorization",
+                                                        "Bearer " + rootToken)
+                                                .body())
+                                        .array(),
+                                JsonNode.class)
                         .at("/listeners/services")
                         .asInt(),
                 port -> port > 0);

@@ -42,6 +42,9 @@ public final class Agent implements AutoCloseable {
     /** The prefix of the fleets' keys, which continue with {@code REGION/TARGET}. */
     public static final String FLEETS = "fleets/";
 
+    /** Begins the title of the tokens that the nodes create for their processes. */
+    public static final String TOKEN_TITLE = "instances on ";
+
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration IDLE_INTERVAL = Duration.ofHours(1);
     private static final long SHUTDOWN_SECONDS = 3;

@@ -3,6 +3,7 @@ package meridian.autoscale.process;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,13 +32,21 @@ import meridian.server.TlsFiles;
  */
 final class ClientVariables {
 
+    /** The token of a node that is gone expires after this time. It is long, since a renewal needs a majority. */
+    private static final Duration TOKEN_LIFETIME = Duration.ofDays(7);
+
+    private static final Duration RENEWAL_INTERVAL = Duration.ofDays(1);
+
     private final NodeContext node;
     private final String title;
     private final Map<String, ApiToken.Issued> tokens = new HashMap<>();
 
+    /** Has the ids of replaced tokens, which older processes use until the leader revokes them. */
+    private final Set<String> retired = new HashSet<>();
+
     ClientVariables(NodeContext node) {
         this.node = node;
-        this.title = "instances on " + node.cluster().self().node().name();
+        this.title = Agent.TOKEN_TITLE + node.cluster().self().node().name();
     }
 
     /** @param folder of the instance, for the files that the variables name */
@@ -119,24 +128,51 @@ final class ClientVariables {
         }
         Refusal.unless(access.user(user).isPresent(), "there is no user " + user);
         tokens.values().removeIf(issued -> access.token(issued.token().id()).isEmpty());
+        ApiToken.Issued last = tokens.get(user);
+        if (last != null
+                && (isRetired(last.token())
+                        || node.access().userOf(last.secret()).isEmpty())) {
+            retired.add(last.token().id());
+            tokens.remove(user);
+        }
         return Optional.of(new ClientProtocol.Login(
                 user, tokens.computeIfAbsent(user, this::createToken).secret()));
     }
 
-    private ApiToken.Issued createToken(String user) {
-        return node.state().await(node.store().accounts().createToken(user, title, Duration.ZERO));
+    private boolean isRetired(ApiToken token) {
+        Optional<String> application = Releases.applicationOf(token.user());
+        Optional<ReleaseInputs> releases = node.services().find(ReleaseInputs.class);
+        return application.isPresent()
+                && releases.isPresent()
+                && releases.get().isRetired(application.get(), token.id());
     }
 
-    /** Revokes this node's tokens of other users, and those from before its restart. */
+    private ApiToken.Issued createToken(String user) {
+        return node.state().await(node.store().accounts().createToken(user, title, TOKEN_LIFETIME));
+    }
+
+    /** Renews this node's tokens of these users. Revokes those of other users, and those from before its restart. */
     synchronized void retain(Supplier<Set<String>> users) {
         tokens.keySet().retainAll(users.get());
         Set<String> used =
                 tokens.values().stream().map(issued -> issued.token().id()).collect(Collectors.toSet());
-        for (Access.Token token : node.access().state().tokens().values()) {
+        Access access = node.access().state();
+        retired.removeIf(id -> access.token(id).isEmpty());
+        long expiry = node.environment().clock().unixMillis() + TOKEN_LIFETIME.toMillis();
+        for (Access.Token token : access.tokens().values()) {
             ApiToken content = token.content();
-            if (content.title().equals(title) && !used.contains(content.id())) {
-                node.state().await(node.store().accounts().change(new AccessChange.RevokeToken(content.id())));
+            if (!content.title().equals(title) || retired.contains(content.id())) {
+                continue;
+            }
+            if (!used.contains(content.id())) {
+                change(new AccessChange.RevokeToken(content.id()));
+            } else if (content.expiresMillis() < expiry - RENEWAL_INTERVAL.toMillis()) {
+                change(new AccessChange.RenewToken(content.id(), expiry));
             }
         }
+    }
+
+    private void change(AccessChange change) {
+        node.state().await(node.store().accounts().change(change));
     }
 }

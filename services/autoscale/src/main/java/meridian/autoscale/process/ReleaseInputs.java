@@ -11,4 +11,7 @@ public interface ReleaseInputs {
 
     /** Returns the values of its secrets, by name. */
     Map<String, String> secrets(ProcessSpec.Origin origin);
+
+    /** Returns whether the token with this id is about to be revoked, so that a new process needs another. */
+    boolean isRetired(String application, String token);
 }
