@@ -32,6 +32,7 @@ import meridian.testkit.FreePorts;
  */
 final class AttackRun implements AutoCloseable {
     static final String SETTINGS = NodeFile.SMALL + """
+            autoscale: {process: {enabled: true}}
             edge:
               config: edge.yaml
               key: null # set by the CDN workload

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "attacks",
         description =
-                "Attacks all ports of a cluster, unauthenticated, as a user without permissions and as users with small grants of every kind, while ordinary clients must be served throughout.")
+                "Attacks all ports of a cluster, unauthenticated, as a user without permissions, as users with small grants of every kind and with a deploy token, while ordinary clients must be served throughout.")
 final class AttacksCommand implements Callable<Integer> {
     /** The longest allowed outage for an ordinary client. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);

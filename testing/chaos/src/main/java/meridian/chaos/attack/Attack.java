@@ -152,6 +152,20 @@ public enum Attack {
             GrantAttacks.waitingOperations(target);
         }
     },
+    DEPLOY_REQUESTS("files whose differences are huge, and many verifications of a build at once") {
+        @Override
+        void strike(Target target) {
+            DeployAttacks.requests(target);
+        }
+    },
+
+    DEPLOYED_JOBS("jobs that expand their variables, or fill the disk") {
+        @Override
+        void strike(Target target) {
+            DeployAttacks.jobs(target);
+        }
+    },
+
     LARGE_ENTRIES("small requests that copy, return or delete many keys") {
         @Override
         void strike(Target target) throws IOException {

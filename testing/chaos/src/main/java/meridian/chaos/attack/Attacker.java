@@ -9,7 +9,9 @@ import meridian.command.ApiClient;
 import meridian.component.ResourceKinds;
 import meridian.component.api.TokenApi;
 import meridian.main.Components;
+import meridian.node.application.ApplicationApi;
 import meridian.server.Json;
+import meridian.testkit.Await;
 import meridian.zookeeper.ZkApi;
 
 /** A user who attacks, with an API token. */
@@ -18,8 +20,8 @@ public record Attacker(String name, String token) {
     static final String RESOURCE = "mine";
 
     /**
-     * Creates three users: one without permissions, one who may read one resource of every kind, and one who may do everything with
-     * those resources.
+     * Creates four users: one without permissions, one who may read one resource of every kind, one who may do everything with
+     * those resources, and one with the deploy token of an application.
      */
     public static List<Attacker> createAll(ApiClient api) {
         List<String> kinds = ResourceKinds.of(Components.ALL.stream()).kinds();
@@ -32,7 +34,24 @@ public record Attacker(String name, String token) {
                         kinds.stream()
                                 .map(kind -> grant(
                                         kind.equals(Permission.KEYS) || kind.endsWith(":") ? "readwrite" : "admin",
-                                        kind))));
+                                        kind))),
+                createDeployer(api));
+    }
+
+    private static Attacker createDeployer(ApiClient api) {
+        Duration timeout = Duration.ofMinutes(1);
+        var _ = ApplicationApi.APPLY.send(
+                api, new ApplicationApi.Apply(DeployAttacks.HEADER, false, false, false), timeout);
+        Await.until(
+                "the application exists",
+                timeout,
+                () -> ApplicationApi.RUNS.send(api, RESOURCE, timeout)[0].state() == ApplicationApi.State.SUCCEEDED);
+        String user = ApplicationApi.DEPLOYER.send(api, RESOURCE, timeout).user();
+        return new Attacker(
+                user,
+                TokenApi.CREATE
+                        .send(api, new TokenApi.NewToken(user, "", 0L), timeout)
+                        .secret());
     }
 
     private static Attacker create(ApiClient api, String name, Stream<Map<String, Object>> grants) {

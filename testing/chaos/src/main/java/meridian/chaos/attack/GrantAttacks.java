@@ -156,7 +156,7 @@ final class GrantAttacks {
         return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
     }
 
-    private static void concurrently(int times, Runnable request) {
+    static void concurrently(int times, Runnable request) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             IntStream.range(0, times).forEach(_ -> threads.execute(request));
         }

@@ -38,6 +38,10 @@ public record Target(NodeLayout place, Address gateway, long pid, Channel channe
         return attackers.get(2);
     }
 
+    Attacker deployer() {
+        return attackers.get(3);
+    }
+
     /** Sends any request to the administration API, and returns whether it has succeeded. */
     boolean run(String token, String route, String json) {
         String[] parts = route.replace(ApiCall.NAME, Attacker.RESOURCE).split(" ", 2);
