@@ -20,6 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Clock;
+import meridian.server.Json;
+import meridian.server.JwtTimes;
 
 /** A JWT that has been parsed, but not verified: a person's ID token, or the identity token of a workload. */
 record IdentityToken(SignedJWT jwt, JWTClaimsSet unverified) {
@@ -65,6 +67,10 @@ record IdentityToken(SignedJWT jwt, JWTClaimsSet unverified) {
     /** Checks the signature, the issuer, the audience and the times, for which the clocks may differ by a minute. Returns the claims. */
     @SuppressWarnings("JavaUtilDate") // Nimbus uses it.
     Map<String, Object> verify(JWKSet keys, String issuer, String audience, Clock clock) {
+        // The parsed claims would not do: their times have already overflowed.
+        Failures.denyUnless(
+                JwtTimes.areInRange(Json.tree(jwt.getPayload().toJSONObject())),
+                "The identity token has a time that is out of range.");
         DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
         processor.setJWSTypeVerifier(
                 new DefaultJOSEObjectTypeVerifier<>(JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), null));

@@ -18,6 +18,7 @@ import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class IdentityTokenTest {
@@ -66,6 +67,13 @@ class IdentityTokenTest {
     @Test
     void a_token_that_is_not_valid_yet_is_refused() {
         assertRefused(with("nbf", Machine.clock().unixMillis() / 1000 + 500), "before use");
+    }
+
+    /** As a number of milliseconds, each of these times overflows. */
+    @ParameterizedTest
+    @CsvSource({"nbf, 1e30", "nbf, 1e16", "nbf, -1e30", "exp, 1e30", "exp, -1e16", "iat, 1e30"})
+    void a_time_that_is_out_of_range_is_refused(String claim, double seconds) {
+        assertRefused(with(claim, seconds), "out of range");
     }
 
     @Test

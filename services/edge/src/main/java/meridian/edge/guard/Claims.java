@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.edge.guard.JwtConfig.ClaimRule;
+import meridian.server.JwtTimes;
 
 /** JWT claims (RFC 7519, 4). */
 record Claims(JsonNode all) {
@@ -22,6 +23,9 @@ record Claims(JsonNode all) {
         double leeway = config.leeway().toMillis() / MILLIS;
         if (!all.path("exp").isNumber()) {
             return Optional.of("The token has no expiry.");
+        }
+        if (!JwtTimes.areInRange(all)) {
+            return Optional.of("The token has a time that is out of range.");
         }
         if (now >= all.path("exp").asDouble() + leeway) {
             return Optional.of("The token has expired.");

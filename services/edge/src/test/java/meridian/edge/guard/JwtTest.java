@@ -177,6 +177,20 @@ class JwtTest {
         assertThat(problem(guard, RSA.token("RS256", fromNow(claims)))).isEqualTo(expected == null ? "" : expected);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"exp\": 1e30}",
+                "{\"exp\": 1e999}",
+                "{\"exp\": 4e9, \"nbf\": 1e30}",
+                "{\"exp\": 4e9, \"nbf\": -1e30}",
+                "{\"exp\": 4e9, \"iat\": 1e30}"
+            })
+    void a_time_that_is_out_of_range_is_refused(String claims) throws Exception {
+        assertThat(problem(guard(""), RSA.token("RS256", claims)))
+                .isEqualTo("401 The token has a time that is out of range.");
+    }
+
     /** Times in the claims count from now. */
     private static String fromNow(String claims) {
         return Pattern.compile("(\"(?:exp|nbf)\": )(-?\\d+)")
