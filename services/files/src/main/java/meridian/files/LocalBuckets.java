@@ -36,11 +36,8 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
     @Override
     public void create(String name) {
         if (!exists(name)) {
-            request("create bucket \"" + name + "\"", () -> {
-                objects.buckets()
-                        .create(new Bucket(name, "", access.clock().unixMillis(), "", Map.of(), Bucket.Usage.NONE));
-                return name;
-            });
+            Bucket bucket = new Bucket(name, "", access.clock().unixMillis(), "", Map.of(), Bucket.Usage.NONE);
+            request("create bucket \"" + name + "\"", () -> objects.buckets().createIfAbsent(bucket));
         }
     }
 

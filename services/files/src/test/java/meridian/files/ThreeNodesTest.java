@@ -11,12 +11,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import meridian.access.AccessKey;
 import meridian.base.Machine;
+import meridian.component.Buckets;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.terminal.ClusterCommands;
@@ -66,6 +69,19 @@ class ThreeNodesTest {
     @Test
     void a_bucket_without_a_home_is_in_any_region() {
         assertThat(commands.done("files ls")).containsPattern("box +- +any region");
+    }
+
+    @Test
+    void components_on_all_nodes_may_create_the_system_bucket_at_once() {
+        List<CompletableFuture<Void>> creations = new ArrayList<>();
+        for (int i = 0; i < 12; i++) {
+            Buckets buckets = cluster.node(i % 3).services().use(Buckets.class);
+            creations.add(CompletableFuture.runAsync(() -> buckets.create(Buckets.SYSTEM), Thread::startVirtualThread));
+        }
+
+        creations.forEach(CompletableFuture::join);
+        assertThat(cluster.node(0).services().use(Buckets.class).exists(Buckets.SYSTEM))
+                .isTrue();
     }
 
     @Test

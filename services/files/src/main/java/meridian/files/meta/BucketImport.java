@@ -51,7 +51,7 @@ public final class BucketImport {
                 settings.keySet().removeAll(Set.of("policy", Bucket.LIFECYCLE, ObjectEvent.SETTING));
             }
             objects.buckets()
-                    .create(new Bucket(
+                    .createIfAbsent(new Bucket(
                             name,
                             original.owner(),
                             objects.ports().clock().unixMillis(),

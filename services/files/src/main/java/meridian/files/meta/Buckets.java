@@ -70,14 +70,21 @@ public record Buckets(MetaStore meta) {
     }
 
     public void create(Bucket bucket) {
+        S3Error.BucketAlreadyOwnedByYou.unless(createIfAbsent(bucket), "The bucket already exists.");
+    }
+
+    /** Returns false, and changes nothing, if a bucket has this name. */
+    public boolean createIfAbsent(Bucket bucket) {
         nameError(bucket.name()).ifPresent(error -> {
             throw S3Error.InvalidBucketName.because(error);
         });
         S3Error.TooManyBuckets.unless(count() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
-        meta.update(txn -> {
-            S3Error.BucketAlreadyOwnedByYou.unless(
-                    txn.get(Tables.bucket(bucket.name())).isEmpty(), "The bucket already exists.");
+        return meta.transact(txn -> {
+            if (txn.get(Tables.bucket(bucket.name())).isPresent()) {
+                return false;
+            }
             txn.put(Tables.bucket(bucket.name()), bucket.encode());
+            return true;
         });
     }
 
