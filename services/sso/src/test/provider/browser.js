@@ -25,10 +25,14 @@ async function useConsole() {
   await logIn();
   await page.getByRole("cell", { name: `${person}@example.org` }).first().waitFor();
   await page.screenshot({ path: `${folder}/access.png` });
-  const { value } = (await page.context().cookies()).find((each) => each.name === "meridian-token");
+  const cookie = (await page.context().cookies()).map((each) => `${each.name}=${each.value}`).join("; ");
+  const session = { cookie, "x-meridian-session": await page.evaluate(() => localStorage.getItem("session-key")) };
+  const status = async (headers) => (await fetch("http://127.0.0.1:2381/api/session", { headers })).status;
+  assert.equal(await status({ cookie }), 401);
+  assert.equal(await status(session), 200);
   await page.getByRole("button", { name: "sign out" }).click();
   await page.getByText("Log in with company").waitFor();
-  assert.equal((await fetch("http://127.0.0.1:2381/api/session", { headers: { authorization: value } })).status, 401);
+  assert.equal(await status(session), 401);
 }
 
 async function useGateway() {

@@ -4,7 +4,7 @@ import { useEffect, useRef } from "preact/hooks";
 import type { State } from "./types";
 import { find } from "./find";
 import { age, cluster, now, refusal, silent } from "./live";
-import { send, session } from "./node";
+import { logOut, session } from "./node";
 import { type PageOf, pagesSeen } from "./pages";
 import { problemsOf } from "./pieces/summary";
 import { Day } from "./pieces/day";
@@ -97,7 +97,7 @@ function Rail() {
           {typeof who === "object" && who.accessControl && (
             <>
               Signed in as {who.user},{" "}
-              <button type="button" class="plain" onClick={leave}>
+              <button type="button" class="plain" onClick={logOut}>
                 sign out
               </button>
               <br />
@@ -108,11 +108,6 @@ function Rail() {
       </footer>
     </nav>
   );
-}
-
-async function leave(): Promise<void> {
-  await send("DELETE", "session");
-  session.value = "unauthenticated";
 }
 
 /** The cluster's time and its error bound. */

@@ -1,6 +1,6 @@
 import { computed, signal } from "@preact/signals";
 import type { Cluster } from "./types";
-import { get, type RequestError } from "./node";
+import { fetchApi, get, type RequestError } from "./node";
 
 /** Nodes send an event at least every 15 seconds. */
 const SILENCE = 20_000;
@@ -9,15 +9,31 @@ const RETRY_LAST = 15_000;
 
 type Handlers = Record<string, (data: unknown) => void>;
 
+/** Reads server-sent events until the stream ends. `EventSource` would not do, since it cannot send the session's key. */
+async function readEvents(path: string, signal: AbortSignal, opened: () => void, handle: (name: string, data: unknown) => void): Promise<void> {
+  const response = await fetchApi(path, { signal, cache: "no-store" });
+  if (!response.ok || !response.body) return;
+  opened();
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+  let unfinished = "";
+  for (let read = await reader.read(); !read.done && !signal.aborted; read = await reader.read()) {
+    const events = (unfinished + read.value).split("\n\n");
+    unfinished = events.pop() ?? "";
+    for (const event of events) {
+      const [, name, data] = /^event: ([^\n]*)\ndata: (.*)$/s.exec(event) ?? [];
+      if (name && data) handle(name, JSON.parse(data));
+    }
+  }
+}
+
 /** Subscribes to an event stream until the returned function is called. Pauses while the tab is hidden, and reconnects after an error or a timeout. */
 export function follow(path: string, handlers: Handlers, heard: (well: boolean) => void = () => {}): () => void {
-  let source: EventSource | undefined;
+  let stream: AbortController | undefined;
   let timer: number | undefined;
   let retry = RETRY_FIRST;
 
   function close(): void {
-    source?.close();
-    source = undefined;
+    stream?.abort();
     clearTimeout(timer);
   }
   function fail(): void {
@@ -35,16 +51,15 @@ export function follow(path: string, handlers: Handlers, heard: (well: boolean) 
   function open(): void {
     close();
     if (document.hidden) return;
-    source = new EventSource(`/api/${path}`);
-    source.onopen = listen;
-    source.onerror = fail;
-    source.addEventListener("tick", listen);
-    for (const [name, handle] of Object.entries(handlers)) {
-      source.addEventListener(name, (event) => {
-        listen();
-        handle(JSON.parse((event as MessageEvent<string>).data));
-      });
-    }
+    stream = new AbortController();
+    const { signal } = stream;
+    const ended = (): void => {
+      if (!signal.aborted) fail();
+    };
+    readEvents(path, signal, listen, (name, data) => {
+      listen();
+      handlers[name]?.(data);
+    }).then(ended, ended);
   }
   document.addEventListener("visibilitychange", open);
   open();

@@ -4,7 +4,7 @@ import type { Session } from "./types";
 import { Finder } from "./find";
 import { Frame } from "./frame";
 import { followCluster } from "./live";
-import { Login } from "./login";
+import { completeSingleSignOn, Login } from "./login";
 import { get, session } from "./node";
 import { pages, pagesSeen } from "./pages";
 import { link, place } from "./place";
@@ -44,4 +44,4 @@ function Console() {
   return session.value === "unauthenticated" ? <Login /> : <Inside />;
 }
 
-render(<Console />, document.body);
+void completeSingleSignOn().then(() => render(<Console />, document.body));

@@ -17,12 +17,26 @@ export class RequestError extends Error {
 /** The current user: "unauthenticated" if a login is required, undefined while unknown. */
 export const session = signal<Session | "unauthenticated" | undefined>(undefined);
 
+/**
+ * The session's cookie is valid only together with this key. The browser sends cookies to every port of the host,
+ * but local storage belongs to this port alone. All tabs share both.
+ */
+const SESSION_KEY = "session-key";
+
+/** Sends a request with the session's key. */
+export function fetchApi(path: string, request: RequestInit): Promise<Response> {
+  const headers = new Headers(request.headers);
+  const key = localStorage.getItem(SESSION_KEY);
+  if (key) headers.set("X-Meridian-Session", key);
+  return fetch(`/api/${path}`, { ...request, headers });
+}
+
 async function answer<T>(path: string, request: RequestInit, timeoutMillis = TIMEOUT): Promise<T> {
   const timeout = AbortSignal.timeout(timeoutMillis);
   const signals = request.signal ? [request.signal, timeout] : [timeout];
   let response: Response;
   try {
-    response = await fetch(`/api/${path}`, { ...request, signal: AbortSignal.any(signals) });
+    response = await fetchApi(path, { ...request, signal: AbortSignal.any(signals) });
   } catch (e) {
     if (request.signal?.aborted) throw e;
     throw new RequestError(0, timeout.aborted ? "The request timed out." : "The node is not responding.");
@@ -74,6 +88,19 @@ export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: u
     headers: { "Content-Type": "application/json", "X-Meridian-Console": "1" },
     body: JSON.stringify(body),
   });
+}
+
+/** Sends a request that starts a session, and keeps the session's key. */
+export async function logIn<T>(path: string, body: unknown): Promise<T> {
+  const response = await send<T & { sessionKey?: string }>("POST", path, body);
+  if (response.sessionKey) localStorage.setItem(SESSION_KEY, response.sessionKey);
+  return response;
+}
+
+export async function logOut(): Promise<void> {
+  await send("DELETE", "session");
+  localStorage.removeItem(SESSION_KEY);
+  session.value = "unauthenticated";
 }
 
 export function may(what: string): boolean {

@@ -7,16 +7,17 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
+import meridian.base.Randomness;
 import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
 import meridian.component.ComponentServices;
 import meridian.component.ConsolePage;
+import meridian.component.ConsoleSession;
 import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.SingleSignOn;
@@ -29,10 +30,7 @@ import meridian.store.Accounts;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/**
- * Login and logout. The browser keeps the store's auth token, which is valid on every node, in an HttpOnly, SameSite
- * cookie.
- */
+/** Login and logout. The browser keeps the store's auth token, valid on every node, as a {@link ConsoleSession}. */
 final class SessionPage {
     /** Topic of the node-to-node logout request. */
     static final String LOGOUT = "logout";
@@ -46,6 +44,7 @@ final class SessionPage {
     private final AuditTrail audit;
     private final AccessControl access;
     private final ComponentServices services;
+    private final Randomness randomness;
 
     SessionPage(NodeContext node, AdminAuth guard, List<ConsolePage> declared) {
         this.declared = declared;
@@ -54,6 +53,7 @@ final class SessionPage {
         this.audit = node.audit();
         this.access = node.access();
         this.services = node.services();
+        this.randomness = node.environment().randomness();
     }
 
     AdminResponse show(AdminRequest question) {
@@ -63,7 +63,7 @@ final class SessionPage {
             return AdminResponse.json(AdminResponse.UNAUTHORIZED, Json.object().put("error", "Log in first."));
         }
         guard.requireLogin(caller);
-        return describe(caller, guard.requiresLogin());
+        return AdminResponse.json(AdminResponse.OK, describe(caller, guard.requiresLogin()));
     }
 
     AdminResponse logIn(AdminRequest question) {
@@ -79,7 +79,9 @@ final class SessionPage {
             audit.record(entry(user, question, AuditEntry.Outcome.ALLOWED, ""));
             Caller caller =
                     HttpException.unless(store.accounts().identify(token)).value();
-            return describe(caller, true).with("set-cookie", question.tokenCookie(token));
+            ConsoleSession session = ConsoleSession.of(token, question, randomness);
+            ObjectNode body = describe(caller, true).put(ConsoleSession.KEY_FIELD, session.key());
+            return AdminResponse.json(AdminResponse.OK, body).with("set-cookie", session.setCookie());
         } catch (HttpException e) {
             audit.record(entry(user, question, AuditEntry.Outcome.REFUSED, String.valueOf(e.getMessage())));
             // Not reported as an expired login, which the guard would audit a second time.
@@ -98,20 +100,20 @@ final class SessionPage {
 
     /** Tokens are not in the replicated state, so the logout is sent to every node. */
     AdminResponse logOut(AdminRequest question, NodeQueries nodes) {
-        services.find(SingleSignOn.class)
-                .ifPresent(service -> service.logOut(question.token().orElse(""), question.from()));
-        Optional<String> token = question.token().filter(access::logOut);
-        if (token.isPresent()) {
+        String token = AdminAuth.tokenOf(question).orElse("");
+        services.find(SingleSignOn.class).ifPresent(service -> service.logOut(token, question.from()));
+        if (access.logOut(token)) {
             try {
-                nodes.request(LOGOUT, Json.object().put("token", token.get()), LOGOUT_TIMEOUT);
+                nodes.request(LOGOUT, Json.object().put("token", token), LOGOUT_TIMEOUT);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
-        return AdminResponse.json(AdminResponse.OK, Json.object()).with("set-cookie", question.tokenCookie(""));
+        return AdminResponse.json(AdminResponse.OK, Json.object())
+                .with("set-cookie", ConsoleSession.deletion(question));
     }
 
-    private AdminResponse describe(Caller caller, boolean requiresLogin) {
+    private ObjectNode describe(Caller caller, boolean requiresLogin) {
         String user = Caller.nameOf(caller);
         Set<String> kinds = new HashSet<>();
         boolean root = !requiresLogin || collect(user, kinds);
@@ -130,7 +132,7 @@ final class SessionPage {
         ArrayNode pages = Json.array();
         may.forEach(pages::add);
         json.set("may", pages);
-        return AdminResponse.json(AdminResponse.OK, json);
+        return json;
     }
 
     /** Adds the kinds of the user's permissions. Returns whether the user has the root role. */

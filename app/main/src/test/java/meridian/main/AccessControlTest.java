@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class AccessControlTest {
     @AutoClose
     private final TestCluster cluster =
-            TestCluster.ofSize(2).with(ClusterCommands.REQUIRED).start();
+            TestCluster.inRegions("eu", "us").with(ClusterCommands.REQUIRED).start();
 
     @AutoClose
     private final HttpClient client =
@@ -27,17 +28,13 @@ class AccessControlTest {
     @Test
     void a_logout_revokes_the_token_on_all_nodes() throws Exception {
         new ClusterCommands(cluster).enableAccessControl();
-        String cookie = session(0, "POST", "", "{\"user\": \"root\", \"password\": \"secret\"}")
-                .headers()
-                .firstValue("set-cookie")
-                .orElseThrow()
-                .replaceFirst(";.*", "");
-        assertThat(session(1, "GET", cookie, "").statusCode()).isEqualTo(200);
+        String[] browser = logIn("root");
+        assertThat(send(1, "GET /api/session", "", browser)).isEqualTo(200);
 
-        assertThat(session(0, "DELETE", cookie, "{}").statusCode()).isEqualTo(200);
+        assertThat(send(0, "DELETE /api/session", "{}", browser)).isEqualTo(200);
 
-        assertThat(session(0, "GET", cookie, "").statusCode()).isEqualTo(401);
-        assertThat(session(1, "GET", cookie, "").statusCode()).isEqualTo(401);
+        assertThat(send(0, "GET /api/session", "", browser)).isEqualTo(401);
+        assertThat(send(1, "GET /api/session", "", browser)).isEqualTo(401);
     }
 
     @Test
@@ -66,12 +63,31 @@ class AccessControlTest {
                 .body();
     }
 
-    private HttpResponse<String> session(int node, String method, String cookie, String body) throws Exception {
-        return client.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + cluster.port(node, "metrics") + "/api/session"))
-                        .method(method, HttpRequest.BodyPublishers.ofString(body))
-                        .headers("Content-Type", "application/json", "X-Meridian-Console", "1", "Cookie", cookie)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+    /** Returns the headers that the console sends after a login. */
+    private String[] logIn(String user) throws Exception {
+        HttpResponse<String> login =
+                request(0, "POST /api/session", "{\"user\": \"" + user + "\", \"password\": \"secret\"}");
+        return new String[] {
+            "Cookie",
+            login.headers().firstValue("set-cookie").orElseThrow().replaceFirst(";.*", ""),
+            "X-Meridian-Session",
+            Json.read(login.body()).path("sessionKey").asText()
+        };
+    }
+
+    private int send(int node, String page, String body, String... headers) throws Exception {
+        return request(node, page, body, headers).statusCode();
+    }
+
+    private HttpResponse<String> request(int node, String page, String body, String... headers) throws Exception {
+        String[] parts = page.split(" ", 2);
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + cluster.port(node, "metrics") + parts[1]))
+                .method(parts[0], HttpRequest.BodyPublishers.ofString(body))
+                .headers("Content-Type", "application/json", "X-Meridian-Console", "1");
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 }

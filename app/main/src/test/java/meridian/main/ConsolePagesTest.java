@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import meridian.command.ExitCode;
 import meridian.command.HttpJson;
+import meridian.terminal.ClusterCommands;
 import meridian.terminal.Terminal;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.Await;
@@ -202,6 +203,31 @@ class ConsolePagesTest {
         sell("Oslo");
         browser.await("document.querySelectorAll('.chart rect').length === 2");
         assertThat(browser.complaints()).isEmpty();
+    }
+
+    @Test
+    void a_login_survives_a_reload_and_ends_with_the_logout() throws InterruptedException {
+        new ClusterCommands(cluster).enableAccessControl();
+        open("");
+        browser.await("document.querySelector('form [name=password]')");
+        browser.evaluate("""
+                const form = document.querySelector('form');
+                form.user.value = 'root';
+                form.password.value = 'secret';
+                form.requestSubmit()""");
+        browser.awaitText("3 of 3 up");
+        assertThat(browser.evaluate("document.cookie").asText()).isEmpty();
+
+        // Like a new tab, the reloaded page has only the cookies and the local storage.
+        browser.evaluate("sessionStorage.clear(); window.isOld = true; location.reload()");
+        browser.await("!window.isOld && document.body?.innerText.includes('3 of 3 up')");
+        browser.evaluate("fetch('/api/v1/users').then((response) => (window.withCookie = response.status)); 0");
+        browser.await("window.withCookie === 401");
+        cluster.stop(2);
+        browser.awaitText("2 of 3 up");
+
+        browser.press("sign out");
+        browser.awaitText("Log in as one of the cluster's users.");
     }
 
     private void sell(String city) {

@@ -23,6 +23,7 @@ import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.NodeFile;
 import meridian.command.ExitCode;
+import meridian.terminal.ClusterCommands;
 import meridian.terminal.Terminal;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
@@ -51,6 +52,7 @@ class ConsoleTest {
 
     private String address = "";
     private String cookie = "";
+    private String sessionKey = "";
 
     @BeforeEach
     void start() {
@@ -280,6 +282,36 @@ class ConsoleTest {
                 .doesNotContain("secret");
     }
 
+    /** A browser sends its cookies to every port of a host, and every application there can set them. */
+    @Test
+    void another_application_on_the_host_can_neither_use_nor_replace_a_session() throws Exception {
+        new ClusterCommands(node).enableAccessControl();
+        logIn("anna", "secret");
+        String ofAnna = cookie;
+        String keyOfAnna = sessionKey;
+        logIn("root", "secret");
+        String ofRoot = cookie;
+        String keyOfRoot = sessionKey;
+
+        for (String key : List.of("", keyOfAnna, "no key")) {
+            sessionKey = key;
+            assertThat(send("POST", "v1/tokens", "{}").statusCode()).isEqualTo(401);
+            assertThat(send("GET", "events", "").statusCode()).isEqualTo(401);
+            send("DELETE", "session", "{}");
+        }
+        for (String half : List.of(ofRoot.split("=", 2)[1], keyOfRoot)) {
+            assertThat(node.node(0).access().login("root", half, "127.0.0.2").join())
+                    .as("as a token or a password")
+                    .isEmpty();
+        }
+
+        sessionKey = keyOfRoot;
+        cookie = ofAnna;
+        assertThat(send("GET", "session", "").statusCode()).isEqualTo(401);
+        cookie = ofAnna + "; " + ofRoot.split("=", 2)[0] + "=!; " + ofRoot;
+        assertThat(get("session").path("user").asText()).isEqualTo("root");
+    }
+
     private HttpResponse<String> logIn(String user, String password) throws IOException, InterruptedException {
         cookie = "";
         HttpResponse<String> response =
@@ -288,6 +320,7 @@ class ConsoleTest {
                 .firstValue("set-cookie")
                 .map(set -> set.replaceFirst(";.*", ""))
                 .orElse("");
+        sessionKey = JSON.readTree(response.body()).path("sessionKey").asText();
         return response;
     }
 
@@ -311,13 +344,18 @@ class ConsoleTest {
 
     private HttpResponse<String> send(String method, String path, String body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + "/api/" + path))
+        return request(method, "/api/" + path, body);
+    }
+
+    private HttpResponse<String> request(String method, String path, String body)
+            throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(address + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         if (!method.equals("GET")) {
             request.header("Content-Type", "application/json").header("X-Meridian-Console", "1");
         }
         if (!cookie.isEmpty()) {
-            request.header("Cookie", cookie);
+            request.header("Cookie", cookie).header("X-Meridian-Session", sessionKey);
         }
         return client.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }

@@ -67,9 +67,14 @@ public final class AdminAuth {
         return question -> respond(question, () -> page.respond(question));
     }
 
+    /** Returns the token in the header {@code Authorization}, or else that of the console's session. */
+    public static Optional<String> tokenOf(AdminRequest question) {
+        return question.token().or(() -> ConsoleSession.tokenOf(question));
+    }
+
     public Caller identify(AdminRequest question) {
         // Tokens are ignored while access control is off, so that one from an earlier cluster locks no client out.
-        Optional<String> token = requiresLogin() ? question.token() : Optional.empty();
+        Optional<String> token = requiresLogin() ? tokenOf(question) : Optional.empty();
         return HttpException.unless(callers.identify(token, question.certified(), unknown(question)))
                 .value();
     }

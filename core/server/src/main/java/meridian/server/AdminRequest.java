@@ -2,8 +2,6 @@ package meridian.server;
 
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.handler.codec.http.cookie.Cookie;
-import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -32,9 +30,6 @@ public record AdminRequest(
         String from,
         boolean secure,
         Optional<String> certified) {
-    /** The cookie with a browser's login token. */
-    public static final String TOKEN_COOKIE = "meridian-token";
-
     private static final String BEARER = "Bearer ";
     private static final int OVERHEAD_BYTES = 500;
     private static final int HEADER_OVERHEAD_BYTES = 100;
@@ -81,24 +76,9 @@ public record AdminRequest(
         return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : authorization;
     }
 
-    /** Returns the caller's token, if any. */
+    /** Returns the caller's token. A cookie does not count, since browsers send it to every port of a host. */
     public Optional<String> token() {
-        return header("authorization").map(AdminRequest::token).or(this::tokenOfBrowser);
-    }
-
-    /** Returns the header {@code Set-Cookie} that stores a token in this request's browser. An empty token deletes the cookie. */
-    public String tokenCookie(String token) {
-        return TOKEN_COOKIE + "=" + token + "; Path=/api; HttpOnly; SameSite=Strict" + (secure ? "; Secure" : "")
-                + (token.isEmpty() ? "; Max-Age=0" : "");
-    }
-
-    private Optional<String> tokenOfBrowser() {
-        return header("cookie").stream()
-                .flatMap(sent -> ServerCookieDecoder.LAX.decode(sent).stream())
-                .filter(cookie -> cookie.name().equals(TOKEN_COOKIE))
-                .map(Cookie::value)
-                .filter(token -> !token.isEmpty())
-                .findFirst();
+        return header("authorization").map(AdminRequest::token);
     }
 
     /** @param name in lower case */

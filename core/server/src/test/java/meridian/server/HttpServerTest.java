@@ -153,9 +153,9 @@ class HttpServerTest {
     }
 
     @Test
-    void a_page_gets_the_token_from_a_header_or_a_cookie() throws Exception {
+    void a_page_gets_the_token_from_a_header_and_never_from_a_cookie() throws Exception {
         assertThat(raw("GET /who", "")).contains("set-cookie: a=b").endsWith("\r\n\r\nnobody from 127.0.0.1\n");
-        assertThat(raw("GET /who", "Cookie: a=b; meridian-token=secret\r\n")).contains("secret from");
+        assertThat(raw("GET /who", "Cookie: a=b; meridian-token=secret\r\n")).contains("nobody from");
         assertThat(raw("GET /who", "Cookie: meridian-token=secret\r\nAuthorization: Bearer other\r\n"))
                 .contains("other from");
     }

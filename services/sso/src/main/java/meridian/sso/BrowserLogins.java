@@ -1,5 +1,6 @@
 package meridian.sso;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -7,12 +8,15 @@ import java.util.stream.Stream;
 import meridian.base.Poll;
 import meridian.base.Randomness;
 import meridian.command.SavedLogin;
+import meridian.component.ConsoleSession;
+import meridian.component.HttpException;
 import meridian.component.SingleSignOn;
 import meridian.component.SingleSignOn.Browser;
 import meridian.component.SingleSignOn.Redirect;
 import meridian.component.SingleSignOn.Visitor;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Json;
 
 /** The cookies and redirects of the authorization code flow, for the console and for the gateway. */
 record BrowserLogins(Logins logins, Sessions sessions, Randomness randomness) implements SingleSignOn.Gateway {
@@ -22,51 +26,54 @@ record BrowserLogins(Logins logins, Sessions sessions, Randomness randomness) im
     private static final Duration ATTEMPT_LIFETIME = Duration.ofMinutes(10);
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
+    /**
+     * Returns the provider's URL, and the attempt for the console to keep in its session storage. In a cookie, every
+     * application on the console's host could read and replace it.
+     */
     AdminResponse beginConsole(AdminRequest request) {
-        Redirect redirect = begin(
-                browser(request),
-                CONSOLE_CALLBACK,
+        LoginAttempt attempt = new LoginAttempt(
                 request.parameter("provider").orElse(""),
+                consoleCallback(request),
+                Secrets.random(randomness),
                 request.parameter("to").orElse("/console/"));
-        return response(redirect.location(), redirect.cookies().getFirst());
+        return AdminResponse.json(
+                AdminResponse.OK,
+                Json.object().put("url", logins.authorizationUrl(attempt)).put("attempt", attempt.encode()));
+    }
+
+    /** Passes the provider's response to the console, which has the attempt that is needed to redeem it. */
+    static AdminResponse returnToConsole(AdminRequest request) {
+        return AdminResponse.text(AdminResponse.FOUND, "Found.").with("location", "/console/#/sso?" + request.query());
     }
 
     AdminResponse completeConsole(AdminRequest request) {
-        LoginAttempt attempt = attempt(browser(request), CONSOLE_CALLBACK, request.query());
-        SavedLogin login = logins.complete(attempt, request.query(), request.from(), sessions::open);
-        return response(attempt.returnTo(), request.tokenCookie(login.token()));
+        JsonNode body = HttpException.requireJson(request);
+        LoginAttempt attempt = LoginAttempt.decode(body.path("attempt").asText(), consoleCallback(request));
+        SavedLogin login = logins.complete(attempt, body.path("query").asText(), request.from(), sessions::open);
+        ConsoleSession session = ConsoleSession.of(login.token(), request, randomness);
+        return AdminResponse.json(
+                        AdminResponse.OK,
+                        Json.object()
+                                .put(ConsoleSession.KEY_FIELD, session.key())
+                                .put("to", attempt.returnTo()))
+                .with("set-cookie", session.setCookie());
     }
 
-    private static Browser browser(AdminRequest request) {
-        return new Browser(
-                (request.secure() ? "https://" : "http://")
-                        + request.header("host").orElse(""),
-                request.header("cookie").orElse(""),
-                request.from());
-    }
-
-    private static AdminResponse response(String location, String cookie) {
-        return AdminResponse.text(AdminResponse.FOUND, "Found.")
-                .with("location", location)
-                .with("set-cookie", cookie);
+    private static String consoleCallback(AdminRequest request) {
+        return (request.secure() ? "https://" : "http://")
+                + request.header("host").orElse("")
+                + CONSOLE_CALLBACK;
     }
 
     @Override
     public Redirect begin(Browser browser, String provider, String path) {
         // A long query does not fit into the cookie.
-        return begin(
-                browser,
-                CALLBACK,
-                provider,
-                Stream.of(path, path.split("\\?", 2)[0])
-                        .filter(LoginAttempt::isLocalPath)
-                        .findFirst()
-                        .orElse("/"));
-    }
-
-    private Redirect begin(Browser browser, String callback, String provider, String path) {
+        String returnTo = Stream.of(path, path.split("\\?", 2)[0])
+                .filter(LoginAttempt::isLocalPath)
+                .findFirst()
+                .orElse("/");
         LoginAttempt attempt =
-                new LoginAttempt(provider, browser.origin() + callback, Secrets.random(randomness), path);
+                new LoginAttempt(provider, browser.origin() + CALLBACK, Secrets.random(randomness), returnTo);
         return new Redirect(
                 logins.authorizationUrl(attempt),
                 List.of(setCookie(browser, attemptCookie(attempt.state()), attempt.encode(), ATTEMPT_LIFETIME)));
@@ -74,7 +81,7 @@ record BrowserLogins(Logins logins, Sessions sessions, Randomness randomness) im
 
     @Override
     public Redirect complete(Browser browser, String query) {
-        LoginAttempt attempt = attempt(browser, CALLBACK, query);
+        LoginAttempt attempt = attempt(browser, query);
         String secret = Secrets.random(randomness);
         Session session = logins.complete(
                 attempt,
@@ -93,11 +100,11 @@ record BrowserLogins(Logins logins, Sessions sessions, Randomness randomness) im
                         setCookie(browser, attemptCookie(attempt.state()), "", Duration.ZERO)));
     }
 
-    private static LoginAttempt attempt(Browser browser, String callback, String query) {
+    private static LoginAttempt attempt(Browser browser, String query) {
         return LoginAttempt.decode(
                 cookie(browser, attemptCookie(OidcClient.parameter(query, "state")))
                         .orElse(""),
-                browser.origin() + callback);
+                browser.origin() + CALLBACK);
     }
 
     /** There are 16 names, so that several tabs can log in at a time, but unfinished logins cannot fill the browser's requests. */

@@ -17,8 +17,10 @@ import meridian.cluster.Jobs;
 import meridian.cluster.StateFollower;
 import meridian.command.ApiError;
 import meridian.command.SavedLogin;
+import meridian.component.AdminAuth;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
+import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
@@ -157,17 +159,19 @@ final class RunningSso implements RunningComponent, SingleSignOn {
                 "GET /login",
                 page(browsers::beginConsole),
                 "GET /callback",
-                page(browsers::completeConsole));
+                page(BrowserLogins::returnToConsole),
+                "POST /session",
+                new AdminAuth(node).forAll(page(browsers::completeConsole)));
     }
 
-    /** People see these responses, so errors are text. */
+    /** Errors keep their status, and have the form that the console shows. */
     private static AdminHandler page(AdminHandler handler) {
         return request -> {
             try {
                 return handler.respond(request).with("cache-control", "no-store");
             } catch (Refusal | IllegalArgumentException e) {
                 ApiError error = Api.errorOf(e);
-                return AdminResponse.text(error.code().status(), error.message());
+                return new HttpException(error.code().status(), error.message()).response();
             }
         };
     }

@@ -219,19 +219,75 @@ class LoginTest {
     }
 
     @Test
-    void a_missing_state_and_that_of_another_browser_are_refused() {
-        HttpResponse<String> begun = cluster.open(console + "/api/sso/login?provider=company", "");
-        String callback = cluster.provider.authorize(location(begun), "anna");
-        assertThat(cluster.open(callback.replaceFirst("&state=.*", ""), cookie(begun))
+    void a_missing_state_and_that_of_another_browser_are_refused() throws Exception {
+        JsonNode begun = beginAtConsole();
+        String attempt = begun.path("attempt").asText();
+        String query = returnToConsole(begun);
+        assertThat(completeAtConsole(attempt, query.replaceFirst("&state=.*", ""))
                         .statusCode())
                 .isEqualTo(403);
+        assertThat(completeAtConsole("", query).statusCode()).isEqualTo(403);
+        assertThat(completeAtConsole(beginAtConsole().path("attempt").asText(), query)
+                        .body())
+                .contains("lacks the state");
+        assertThat(completeAtConsole(attempt, query).statusCode()).isEqualTo(200);
+    }
+
+    @Test
+    void the_gateway_refuses_a_callback_that_was_begun_in_another_browser() {
+        HttpResponse<String> begun = cluster.open(site, "");
+        String callback = cluster.provider.authorize(location(begun), "anna");
         assertThat(cluster.open(callback, "").statusCode()).isEqualTo(403);
-        String other = cookie(cluster.open(begun.uri().toString(), ""))
+        String other = cookie(cluster.open(site, ""))
                 .replaceFirst("[^=]*", cookie(begun).split("=", 2)[0]);
         assertThat(cluster.open(callback, other).body()).contains("lacks the state");
-        assertThat(cluster.open(console + "/api/session", cookie(cluster.open(callback, cookie(begun))))
-                        .body())
-                .contains("anna@example.org");
+    }
+
+    @Test
+    void a_session_of_the_console_needs_both_its_cookie_and_its_key() throws Exception {
+        JsonNode begun = beginAtConsole();
+        HttpResponse<String> login = completeAtConsole(begun.path("attempt").asText(), returnToConsole(begun));
+        String cookie = cookie(login);
+        String[] both = {
+            "Cookie",
+            cookie,
+            "X-Meridian-Session",
+            Json.read(login.body()).path("sessionKey").asText()
+        };
+
+        assertThat(cluster.open(console + "/api/session", cookie).statusCode()).isEqualTo(401);
+        assertThat(cluster.rolesOf(cookie.split("=", 2)[1])).isEmpty();
+        assertThat(sendToConsole("GET", "session", "", both).body()).contains("anna@example.org");
+        sendToConsole("DELETE", "session", "{}", both);
+        assertThat(sendToConsole("GET", "session", "", both).statusCode()).isEqualTo(401);
+    }
+
+    private JsonNode beginAtConsole() throws IOException {
+        HttpResponse<String> begun = cluster.open(console + "/api/sso/login?provider=company", "");
+        assertThat(begun.headers().allValues("set-cookie")).isEmpty();
+        return Json.read(begun.body());
+    }
+
+    /** Logs anna in at the provider, and returns the query with which the console's page is opened. */
+    private String returnToConsole(JsonNode begun) {
+        String callback = cluster.provider.authorize(begun.path("url").asText(), "anna");
+        return location(cluster.open(callback, "")).replace("/console/#/sso?", "");
+    }
+
+    private HttpResponse<String> completeAtConsole(String attempt, String query) throws Exception {
+        String body = Json.object().put("attempt", attempt).put("query", query).toString();
+        return sendToConsole("POST", "sso/session", body, "Accept", "*/*");
+    }
+
+    private HttpResponse<String> sendToConsole(String method, String path, String body, String... headers)
+            throws Exception {
+        return cluster.http.send(
+                HttpRequest.newBuilder(URI.create(console + "/api/" + path))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .headers("Content-Type", "application/json", "X-Meridian-Console", "1")
+                        .headers(headers)
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     @ParameterizedTest

@@ -164,7 +164,6 @@ public final class ConsulApi implements HttpServer.Handler, AutoCloseable {
         }
     }
 
-    /** The console's cookie is not accepted: a browser sends it to every port of the host. */
     private static Optional<String> token(AdminRequest request, Map<String, List<String>> parameters) {
         return Stream.of(
                         request.header("x-consul-token").stream(),
