@@ -6,6 +6,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import meridian.server.Json;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -35,6 +36,23 @@ class AccessControlTest {
 
         assertThat(send(0, "GET /api/session", "", browser)).isEqualTo(401);
         assertThat(send(1, "GET /api/session", "", browser)).isEqualTo(401);
+    }
+
+    @Test
+    void only_root_and_the_owner_change_links_also_while_there_is_no_majority() throws Exception {
+        ClusterCommands commands = new ClusterCommands(cluster);
+        commands.enableAccessControl();
+        String[] root = logIn("root");
+        String[] owner = {"Authorization", cluster.ownerSecret(0)};
+        String cut = "{\"to\": \"n2\", \"cut\": true}";
+        String heal = "{\"to\": \"n2\"}";
+
+        assertThat(send(0, "POST /links", heal, logIn("anna"))).isEqualTo(403);
+        for (String[] allowed : List.of(root, owner)) {
+            assertThat(send(0, "POST /links", cut, allowed)).isEqualTo(200);
+            assertThat(send(0, "POST /links", heal, allowed)).isEqualTo(200);
+        }
+        commands.done("region heal " + cluster.node(0).locality().region());
     }
 
     @Test

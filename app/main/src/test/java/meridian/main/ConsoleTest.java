@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Machine;
 import meridian.cli.local.ClusterPlan;
@@ -39,6 +40,23 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ConsoleTest {
     private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** These are also named in docs/reference/security.md. */
+    private static final List<String> PUBLIC_PAGES = List.of(
+            "GET /",
+            "GET /console",
+            "GET /console/*",
+            "GET /health",
+            "GET /ready",
+            "GET /status",
+            "GET /metrics",
+            "GET /version",
+            "GET /api/time/history",
+            "DELETE /api/session",
+            "GET /api/sso/providers",
+            "GET /api/sso/login",
+            "GET /api/sso/callback",
+            "POST /api/sso/session");
 
     private final Terminal terminal = new Terminal(Components.ALL);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -310,6 +328,24 @@ class ConsoleTest {
         assertThat(send("GET", "session", "").statusCode()).isEqualTo(401);
         cookie = ofAnna + "; " + ofRoot.split("=", 2)[0] + "=!; " + ofRoot;
         assertThat(get("session").path("user").asText()).isEqualTo("root");
+    }
+
+    /** The node names all its pages when it does not find one, so a new page is covered without being listed. */
+    @Test
+    void every_page_that_is_not_known_to_be_public_needs_a_login() throws Exception {
+        new ClusterCommands(node).enableAccessControl();
+        String available = request("GET", "/missing", "").body().strip().split("Available: ", 2)[1];
+        List<String> pages = List.of(available.split(", ", -1));
+        assertThat(pages).contains("POST /links", "GET /api/files/list").containsAll(PUBLIC_PAGES);
+
+        List<String> open = new ArrayList<>();
+        for (String page : pages) {
+            String[] parts = page.split(" ", 2);
+            if (!PUBLIC_PAGES.contains(page) && request(parts[0], parts[1], "").statusCode() != 401) {
+                open.add(page);
+            }
+        }
+        assertThat(open).isEmpty();
     }
 
     private HttpResponse<String> logIn(String user, String password) throws IOException, InterruptedException {

@@ -13,10 +13,10 @@ import meridian.server.Json;
 public final class HttpJson {
     private HttpJson() {}
 
-    /** Returns whether the request was accepted. */
-    public static boolean post(String url, JsonNode body, Duration timeout) {
-        return send(new HttpCall("POST", url, timeout).body("application/json", Json.encode(body)), Optional.empty())
-                .isPresent();
+    /** Sends the body with a bearer token, if there is one. Returns whether the request was accepted. */
+    public static boolean postAs(Optional<String> token, String url, JsonNode body, Duration timeout) {
+        HttpCall call = new HttpCall("POST", url, timeout).bearer(token).body("application/json", Json.encode(body));
+        return send(call, Optional.empty()).isPresent();
     }
 
     /** The JSON at the URL; empty on error or timeout. */

@@ -3,7 +3,11 @@ package meridian.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
+import meridian.access.Caller;
 import meridian.base.NodeId;
+import meridian.component.AccessControl;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.server.AdminHandler;
@@ -12,16 +16,34 @@ import meridian.server.AdminResponse;
 import meridian.server.Json;
 
 /** Lets an operator delay or cut the links to other nodes, to simulate regions and failures. */
-record LinkPage(NodeConfig.Links config, NettyTransport transport) implements AdminHandler {
+record LinkPage(NodeConfig.Links config, NettyTransport transport, AccessControl access, AdminAuth guard)
+        implements AdminHandler {
     private static final long DELAY_MILLIS_MAX = 60_000;
+
+    /**
+     * Requires the root role or the owner's secret. Both are checked on this node alone, since a node that is cut off
+     * must still accept the request that reconnects it.
+     */
+    @Override
+    public AdminResponse respond(AdminRequest question) {
+        if (access.isOwnerSecret(question.token().orElse(""))) {
+            return shape(question);
+        }
+        return guard.forUsers(this::shapeAs).respond(question);
+    }
+
+    private AdminResponse shapeAs(AdminRequest question, Caller caller) {
+        if (access.authorizer(caller).admin().isPresent()) {
+            throw new HttpException(AdminResponse.FORBIDDEN, "This requires the root role.");
+        }
+        return shape(question);
+    }
 
     /**
      * Takes {@code {"to": "n2", "delayMillis": 40, "jitterMillis": 5, "cut": false}}; omitted fields use the configured
      * values.
      */
-    @Override
-    public AdminResponse respond(AdminRequest question) {
-
+    private AdminResponse shape(AdminRequest question) {
         if (!config.shapingAllowed()) {
             return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are unchanged: links.shaping-allowed is false.");
         }

@@ -27,6 +27,7 @@ import meridian.cluster.Cluster;
 import meridian.cluster.JobScheduler;
 import meridian.cluster.Jobs;
 import meridian.cluster.Site;
+import meridian.component.AdminAuth;
 import meridian.component.Component;
 import meridian.component.ComponentServices;
 import meridian.component.ComponentStatus;
@@ -298,7 +299,7 @@ public final class Node implements AutoCloseable {
                         "GET /metrics",
                         AdminHandler.of(metrics::response),
                         "POST /links",
-                        new LinkPage(config.links(), transport)));
+                        new LinkPage(config.links(), transport, context.access(), new AdminAuth(context))));
         config.openPorts()
                 .forEach(port -> LOG.warn(
                         "{} can be reached from other machines WITHOUT TLS AND LOGIN, because node.allow-insecure is set: traffic can be intercepted, and while access control is off every client has full access. Configure TLS and remove the setting",

@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
@@ -28,10 +29,13 @@ final class ControlPort {
 
     private final HttpClient http;
     private final Address address;
+    private final Supplier<String> ownerSecret;
 
-    ControlPort(HttpClient http, Address address) {
+    /** @param ownerSecret gives the node's current one, which changes with each start */
+    ControlPort(HttpClient http, Address address, Supplier<String> ownerSecret) {
         this.http = http;
         this.address = address;
+        this.ownerSecret = ownerSecret;
     }
 
     /** Whether it serves linearizable reads. */
@@ -65,6 +69,8 @@ final class ControlPort {
     private void shape(JsonNode order) {
         HttpResponse<String> response = send(request("/links")
                         .timeout(ORDER_MAX)
+                        .headers("Content-Type", "application/json", "X-Meridian-Console", "1")
+                        .header("Authorization", ownerSecret.get())
                         .POST(BodyPublishers.ofString(order.toString()))
                         .build())
                 .orElseThrow(() -> new ChaosFailure("The node behind " + address + " does not respond."));

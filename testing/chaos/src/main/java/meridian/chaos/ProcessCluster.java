@@ -53,7 +53,7 @@ public final class ProcessCluster implements AutoCloseable {
             Folders.write(place.configuration(), NodeFile.write("chaos", place, places, site, settings));
             NodeProcess node = new NodeProcess(place, product.node(place.configuration(), place.scratch(), heap), site);
             cleanup.later(node::kill);
-            nodes.put(node, new ControlPort(http, place.metrics()));
+            nodes.put(node, new ControlPort(http, place.metrics(), place.endpoint()::ownerSecret));
         }
     }
 

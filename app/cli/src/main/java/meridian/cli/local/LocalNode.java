@@ -24,6 +24,11 @@ public record LocalNode(Path file, NodeConfig config) {
         return FolderLock.holder(config.node().data()).flatMap(used -> ProcessHandle.of(used.pid()));
     }
 
+    /** Returns the owner's secret while the node serves. */
+    Optional<String> ownerSecret() {
+        return FolderLock.holder(config.node().data()).flatMap(FolderLock.Holder::ownerSecret);
+    }
+
     boolean isRunning() {
         return process().isPresent();
     }

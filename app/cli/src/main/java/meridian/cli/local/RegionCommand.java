@@ -1,5 +1,6 @@
 package meridian.cli.local;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.List;
 import meridian.command.Failure;
@@ -54,8 +55,8 @@ public abstract class RegionCommand extends LocalCommand implements Runnable {
                     + " are unchanged: start a cluster with --round-trips, or set links.shaping-allowed.");
         }
         String url = "http://" + from.config().metrics().listen() + "/links";
-        if (from.isRunning()
-                && !HttpJson.post(url, Json.object().put("to", to.id()).put("cut", cut), RESPONSE_MAX)) {
+        JsonNode request = Json.object().put("to", to.id()).put("cut", cut);
+        if (from.isRunning() && !HttpJson.postAs(from.ownerSecret(), url, request, RESPONSE_MAX)) {
             throw new Failure(from.id() + " does not respond at " + url + ".");
         }
     }
