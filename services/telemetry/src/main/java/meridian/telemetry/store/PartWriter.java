@@ -8,10 +8,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.stream.LongStream;
+import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.component.NodeContext;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
+import meridian.telemetry.api.ConvertProgress;
 import meridian.telemetry.api.Payload;
 import meridian.telemetry.api.TelemetryTable;
 import meridian.telemetry.api.TelemetryWorkerApi;
@@ -27,8 +29,14 @@ import org.slf4j.LoggerFactory;
 public final class PartWriter implements Spools.Destination {
     private static final Logger LOG = LoggerFactory.getLogger(PartWriter.class);
 
-    /** A segment at which the worker fails this often is dropped, so that it does not hold up those behind it. */
-    private static final int ATTEMPTS_MAX = 5;
+    /** A payload that was being decoded during this many failures is dropped. The first may have had another cause. */
+    private static final int PAYLOAD_ATTEMPTS_MAX = 2;
+
+    /** A batch whose files the worker fails to write this often is dropped, so that it does not hold up the next. */
+    private static final int BATCH_ATTEMPTS_MAX = 5;
+
+    /** Takes the place of a dropped payload, so that the others keep their positions. It counts as malformed. */
+    private static final Bytes UNREADABLE = Bytes.utf8("dropped");
 
     private static final int SEGMENTS_IN_PROGRESS_MAX = 4;
 
@@ -40,12 +48,15 @@ public final class PartWriter implements Spools.Destination {
     private final WorkerProcess worker;
     private final Counters counters;
     private final Semaphore inProgress = new Semaphore(SEGMENTS_IN_PROGRESS_MAX, true);
-    private final Map<Spool.Segment, Integer> failures = new ConcurrentHashMap<>();
+    private final Map<Suspect, Integer> failures = new ConcurrentHashMap<>();
 
     /** Has the tables that have got a part since their last merge. */
     private final Set<Changed> changed = ConcurrentHashMap.newKeySet();
 
     private record Changed(String application, TelemetryTable table) {}
+
+    /** A payload at which the worker has failed, or the batch that begins with it. */
+    private record Suspect(Spool.Segment segment, int index, boolean isBatch) {}
 
     public PartWriter(
             NodeContext node,
@@ -77,7 +88,7 @@ public final class PartWriter implements Spools.Destination {
                 inProgress.release();
             }
         }
-        failures.remove(segment);
+        failures.keySet().removeIf(suspect -> suspect.segment.equals(segment));
     }
 
     private void store(String application, Spool.Segment segment, Iterable<Payload> payloads, Path folder) {
@@ -85,8 +96,13 @@ public final class PartWriter implements Spools.Destination {
         long created = tenants.createdMillis(application);
         LongStream.Builder arrivals = LongStream.builder();
         try (Disk.Appender out = disk.create(input)) {
+            int index = 0;
             for (Payload payload : payloads) {
-                out.write(payload.encode());
+                out.write(
+                        isDropped(new Suspect(segment, index++, false))
+                                ? new Payload(payload.signal(), true, false, payload.receivedMillis(), UNREADABLE)
+                                        .encode()
+                                : payload.encode());
                 arrivals.add(payload.receivedMillis());
             }
         }
@@ -97,7 +113,6 @@ public final class PartWriter implements Spools.Destination {
                 next < count; ) {
             TelemetryWorkerApi.Converted batch = convert(
                     segment,
-                    count,
                     new TelemetryWorkerApi.Convert(
                             input.toString(),
                             next,
@@ -131,21 +146,40 @@ public final class PartWriter implements Spools.Destination {
         }
     }
 
-    private TelemetryWorkerApi.Converted convert(
-            Spool.Segment segment, int payloads, TelemetryWorkerApi.Convert request) {
+    private boolean isDropped(Suspect suspect) {
+        return failures.getOrDefault(suspect, 0) >= (suspect.isBatch ? BATCH_ATTEMPTS_MAX : PAYLOAD_ATTEMPTS_MAX);
+    }
+
+    /**
+     * A failure counts against what the worker was converting, however it has ended. So it does not count against the
+     * requests of other applications, which were only waiting.
+     */
+    private TelemetryWorkerApi.Converted convert(Spool.Segment segment, TelemetryWorkerApi.Convert request) {
+        disk.delete(ConvertProgress.file(request));
         try {
             return worker.call(TelemetryWorkerApi.CONVERT, request);
         } catch (Refusal e) {
-            if (e.code() == Refusal.Code.UNAVAILABLE || failures.merge(segment, 1, Integer::sum) < ATTEMPTS_MAX) {
+            ConvertProgress progress = ConvertProgress.read(disk, request);
+            if (!progress.hasBegun()) {
                 throw e;
             }
-            int left = payloads - request.first();
+            Suspect suspect = progress.isInPayload()
+                    ? new Suspect(segment, request.first() + progress.finished(), false)
+                    : new Suspect(segment, request.first(), true);
+            failures.merge(suspect, 1, Integer::sum);
+            if (!isDropped(suspect)) {
+                throw e;
+            }
             LOG.warn(
                     "Dropped {} telemetry requests of {}, which the worker cannot convert: {}",
-                    left,
+                    suspect.isBatch ? progress.finished() : 1,
                     request.application(),
                     e.getMessage());
-            return new TelemetryWorkerApi.Converted(left, List.of(), left);
+            if (!suspect.isBatch) {
+                // The next attempt converts the segment without this payload.
+                throw e;
+            }
+            return new TelemetryWorkerApi.Converted(progress.finished(), List.of(), progress.finished());
         }
     }
 

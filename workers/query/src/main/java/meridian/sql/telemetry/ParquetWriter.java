@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.stream.Stream;
 import meridian.base.ByteReader;
+import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.sql.DuckDb;
+import meridian.telemetry.api.ConvertProgress;
 import meridian.telemetry.api.Payload;
 import meridian.telemetry.api.TelemetryTable;
 import meridian.telemetry.api.TelemetryWorkerApi;
@@ -36,13 +38,13 @@ final class ParquetWriter {
                         .add(row));
         int next = 0;
         long dropped;
-        try {
+        try (Disk.Appender progress = Machine.disk().create(ConvertProgress.file(request))) {
             for (ByteReader in = new ByteReader(Machine.disk().read(Path.of(request.input())));
                     in.hasMore() && !batch.isFull();
                     next++) {
                 Payload payload = Payload.decode(in);
                 if (next >= request.first()) {
-                    batch.add(payload);
+                    ConvertProgress.track(progress, () -> batch.add(payload));
                 }
             }
             dropped = batch.finish();
