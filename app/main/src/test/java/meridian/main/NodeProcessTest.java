@@ -88,7 +88,9 @@ class NodeProcessTest {
         assertThat(client.send(asEtcdHasThem, BodyHandlers.ofString()).body())
                 .contains("etcd_server_has_leader 1.0", "etcd_server_proposals_applied_total ")
                 .containsPattern("process_resident_memory_bytes [1-9]");
-        assertThat(post("/links", "{\"to\":\"n2\",\"cut\":true}").statusCode()).isEqualTo(AdminResponse.FORBIDDEN);
+        HttpResponse<String> cut = post("/links", "{\"to\":\"n2\",\"cut\":true}");
+        assertThat(cut.statusCode()).isEqualTo(AdminResponse.FORBIDDEN);
+        assertThat(cut.body()).contains("links.shaping-allowed is false");
 
         assertThat(node.stop()).isZero();
         assertThat(errors.toString(StandardCharsets.UTF_8)).isEmpty();
@@ -218,6 +220,7 @@ class NodeProcessTest {
     private HttpResponse<String> post(String path, String body) throws IOException, InterruptedException {
         return client.send(
                 HttpRequest.newBuilder(uri(path))
+                        .headers("Content-Type", "application/json", "X-Meridian-Console", "1")
                         .POST(BodyPublishers.ofString(body))
                         .build(),
                 BodyHandlers.ofString());
