@@ -39,7 +39,8 @@ class ExpansionTest {
                 "{'resourceSpans': [{'scopeSpans': [{'spans': [{IDS, 'events': [{ATTRIBUTES}]}]}]}]}"),
         POINT(
                 Payload.Signal.METRICS,
-                "{'resourceMetrics': [{'scopeMetrics': [{'metrics': [{'name': 'm', 'gauge': {'dataPoints': [{ATTRIBUTES}]}}]}]}]}");
+                "{'resourceMetrics': [{'scopeMetrics': [{'metrics': [{'name': 'm',"
+                        + " 'gauge': {'dataPoints': [{ATTRIBUTES}]}}]}]}]}");
 
         private final Payload.Signal signal;
         private final String template;
@@ -123,10 +124,9 @@ class ExpansionTest {
 
     @Test
     void a_nested_value_is_written_as_json() throws IOException {
-        String value = map(
-                "a\\n",
-                "{'arrayValue': {'values': [%s, {'intValue': 1}, {'doubleValue': 0.5}, {'doubleValue': 'NaN'}, {'boolValue': true}, {'bytesValue': 'AQI='}, {}]}}"
-                        .formatted(string("ü" + CONTROL)));
+        String value = map("a\\n", """
+                {'arrayValue': {'values': [%s, {'intValue': 1}, {'doubleValue': 0.5}, {'doubleValue': 'NaN'},
+                  {'boolValue': true}, {'bytesValue': 'AQI='}, {}]}}""".formatted(string("ü" + CONTROL)));
         Payload payload = new Payload(Payload.Signal.LOGS, true, false, 0, Bytes.utf8(value.replace('\'', '"')));
 
         assertThat(Values.text(
