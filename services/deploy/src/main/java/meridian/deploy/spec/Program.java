@@ -39,6 +39,9 @@ public final class Program {
 
     private static final long MEMORY_BYTES_MIN = 16 << 20;
 
+    /** Each is checked against the capacity of its nodes. */
+    private static final int REGIONS_MAX = 64;
+
     /** The node cannot measure a container, so only a reservation counts it against the application's quota. */
     private static final long IMAGE_MEMORY_BYTES = 512 << 20;
 
@@ -129,6 +132,7 @@ public final class Program {
                 "regions",
                 Kinds.NAME,
                 "Where it runs, the preferred one first (default: by the application's home and survive).");
+        fields.check(own.size() <= REGIONS_MAX, "regions", "at most " + REGIONS_MAX + " regions are allowed");
         return own.isEmpty() ? inherited : own.stream().distinct().toList();
     }
 
