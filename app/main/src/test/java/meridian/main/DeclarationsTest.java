@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,8 +16,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.base.Machine;
+import meridian.cluster.ResidencyTable;
 import meridian.component.Component;
 import meridian.component.PortSpec;
+import meridian.component.api.ResourceKind;
 import meridian.node.NodeConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,8 @@ class DeclarationsTest {
 
     /** These use the word for something else, or name a key that clients write. */
     private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
+            "cache",
+            Set.of("ResidencyTable.java"),
             "files",
             Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
             "time",
@@ -96,6 +101,24 @@ class DeclarationsTest {
             })
     void a_component_name_is_detected(String source) {
         assertThat(names(source, "cache")).isTrue();
+    }
+
+    @Test
+    void the_table_of_residencies_knows_the_kinds_that_have_one_and_none_that_is_undeclared() {
+        List<ResourceKind<?, ?>> kinds = Components.ALL.stream()
+                .flatMap(component -> component.resources().stream())
+                .toList();
+        // Applications belong to the node itself, and the others are only destinations of exports.
+        Set<String> declared = new HashSet<>(Set.of("applications", "connections", "endpoints", "flink", "models"));
+        kinds.forEach(kind -> declared.add(kind.section()));
+        Components.ALL.forEach(component -> declared.addAll(component.resourceKinds()));
+
+        assertThat(ResidencyTable.KINDS)
+                .containsAll(kinds.stream()
+                        .filter(ResourceKind::hasResidency)
+                        .map(ResourceKind::section)
+                        .toList())
+                .isSubsetOf(declared);
     }
 
     @Test

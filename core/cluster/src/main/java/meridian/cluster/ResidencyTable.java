@@ -3,6 +3,7 @@ package meridian.cluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -12,6 +13,30 @@ public record ResidencyTable(Map<String, Entry> entries) {
 
     /** The id of an application begins with this. It stands for its cache keys, secrets, builds, logs and telemetry. */
     public static final String APPLICATIONS = "applications/";
+
+    /** Stands for content that belongs to no resource, and so cannot have a residency. No export can name it. */
+    public static final String WHOLE_CLUSTER = "the whole cluster";
+
+    /**
+     * The kinds with which an id can begin. A misspelled id would otherwise be allowed everywhere. They are listed
+     * here, because an id may name a resource of a component that this process does not run; {@code DeclarationsTest}
+     * compares them with what the components declare.
+     */
+    public static final Set<String> KINDS = Set.of(
+            "applications",
+            "buckets",
+            "cache",
+            "connections",
+            "databases",
+            "endpoints",
+            "flink",
+            "models",
+            "pipelines",
+            "queues",
+            "service",
+            "spaces",
+            "subject",
+            "topics");
 
     /** An id with this prefix is no resource, but keeps the time of the last move of deleted ones. */
     static final String DELETED = "deleted/";
@@ -38,8 +63,23 @@ public record ResidencyTable(Map<String, Entry> entries) {
         return id;
     }
 
+    /** Returns nothing for a resource that never had a residency, and fails for an id of an unknown kind. */
     public Optional<Entry> find(String id) {
-        return Optional.ofNullable(entries.get(ownerOf(id)));
+        Entry entry = entries.get(ownerOf(id));
+        if (entry == null && !isKnown(id)) {
+            // The rest of the id may be a client's key, which must not reach the log.
+            throw new UnsupportedOperationException(
+                    "No component declares resources of the kind \"" + kindOf(id) + "\".");
+        }
+        return Optional.ofNullable(entry);
+    }
+
+    private static boolean isKnown(String id) {
+        return KINDS.contains(kindOf(id)) || id.equals(WHOLE_CLUSTER) || id.startsWith(DELETED);
+    }
+
+    private static String kindOf(String id) {
+        return id.substring(0, Math.max(0, id.indexOf('/')));
     }
 
     public Residency of(String id) {

@@ -1,6 +1,7 @@
 package meridian.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import meridian.base.NodeId;
@@ -19,6 +20,15 @@ class ResidencyTableTest {
     void a_part_has_the_residency_of_its_owner() {
         assertThat(table.of("topics/sums.rejects")).isEqualTo(WEST);
         assertThat(table.of("topics/sums")).isEqualTo(Residency.ANYWHERE);
+    }
+
+    @Test
+    void an_id_of_an_unknown_kind_fails_instead_of_being_allowed_everywhere() {
+        for (String id : List.of("topic/wide", "wide", "")) {
+            assertThatThrownBy(() -> table.of(id)).hasMessageContaining("No component declares");
+            assertThatThrownBy(() -> table.exportRefusal(id, "topics/open"))
+                    .hasMessageContaining("No component declares");
+        }
     }
 
     @Test

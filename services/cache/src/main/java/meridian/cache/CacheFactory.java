@@ -107,7 +107,8 @@ record CacheFactory(CacheConfig config, NodeContext node, CacheMemory memory) {
                 .map(ApplicationCaches::prefix)
                 .filter(prefix -> config.durable().stream()
                         .anyMatch(durable -> durable.startsWith(prefix) || prefix.startsWith(durable)))
-                .map(prefix -> new DataFlow("The setting cache.durable", "cache/" + prefix, "the default space"));
+                .map(prefix ->
+                        new DataFlow("The setting cache.durable", "cache/" + prefix, ResidencyTable.WHOLE_CLUSTER));
     }
 
     private ApplicationCaches.Instance create(

@@ -10,6 +10,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Poll;
 import meridian.base.SplitMix;
+import meridian.cluster.ResidencyTable;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
 import meridian.server.Refusal;
@@ -22,6 +23,11 @@ record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFol
     private static final int RECORD_BYTES_MIN = 64;
     private static final int RECORD_BYTES_MAX = 4 << 10;
     private static final int BOUNDARY_MASK = 0xff;
+
+    @Override
+    public String resourceOf(String item) {
+        return ResidencyTable.WHOLE_CLUSTER;
+    }
 
     @Override
     public String kind() {

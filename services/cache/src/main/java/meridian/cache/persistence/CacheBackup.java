@@ -11,6 +11,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Slot;
+import meridian.cluster.ResidencyTable;
 import meridian.component.BackupSource;
 import meridian.component.Formats;
 import meridian.server.Refusal;
@@ -21,6 +22,11 @@ record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<Entr
     static final String ITEM = "keys";
     private static final byte VERSION = 1;
     private static final int RESTORED_AT_ONCE = 256 << 10;
+
+    @Override
+    public String resourceOf(String item) {
+        return ResidencyTable.WHOLE_CLUSTER;
+    }
 
     @Override
     public String kind() {
