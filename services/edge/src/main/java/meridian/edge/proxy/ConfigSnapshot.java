@@ -63,6 +63,16 @@ public record ConfigSnapshot(
                 || residency.get().mayStore(match.route().config());
     }
 
+    /**
+     * Returns whether a span may have the path of a request. Without a tracer, spans go to the application's telemetry.
+     */
+    boolean mayTracePath(@Nullable RouteMatch match) {
+        return tracer.isEmpty()
+                || match == null
+                || residency.isEmpty()
+                || residency.get().mayTrace(match.route().config());
+    }
+
     Service service(String name) {
         return Objects.requireNonNull(services.get(name), "the configuration was checked for names without a service");
     }

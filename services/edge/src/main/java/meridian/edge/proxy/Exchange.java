@@ -529,6 +529,9 @@ final class Exchange {
                 cacheResult,
                 snapshot.mayStore(match));
         snapshot.observer().ended(entry);
+        if (span != null && span.isSampled() && snapshot.mayTracePath(match)) {
+            RequestSpans.addPath(span, request);
+        }
         if (span != null) {
             RequestSpans.end(span, entry);
         }

@@ -8,6 +8,8 @@ import meridian.edge.route.RouteConfig;
 
 /** Finds the residencies of what a route serves. A gateway outside one of them neither caches nor logs its requests. */
 public final class RouteResidency {
+    private static final String COLLECTOR = "endpoints/tracing";
+
     private final Residencies residencies;
     private volatile Map<String, String> applications = Map.of();
 
@@ -32,6 +34,13 @@ public final class RouteResidency {
 
     boolean mayStore(RouteConfig route) {
         return residencies.table().entries().isEmpty() || resourcesOf(route).allMatch(residencies::allowsHere);
+    }
+
+    /** The collector of {@code tracing.endpoint} may be in any region. */
+    boolean mayTrace(RouteConfig route) {
+        ResidencyTable table = residencies.table();
+        return resourcesOf(route)
+                .allMatch(id -> table.exportRefusal(id, COLLECTOR).isEmpty());
     }
 
     boolean mayServe(RouteConfig route) {

@@ -29,11 +29,15 @@ public final class RequestSpans {
         return span;
     }
 
+    /** A path is content, so a residency may forbid it. */
+    public static void addPath(Tracer.Span span, Request request) {
+        span.with("url.path", request.path());
+    }
+
     public static void end(Tracer.Span span, RequestEntry entry) {
         if (span.isSampled()) {
             span.with("http.request.method", entry.request().method().name())
                     .with("server.address", entry.request().host())
-                    .with("url.path", entry.request().path())
                     .with("http.response.status_code", entry.status())
                     .with("meridian.route", entry.route())
                     .with("meridian.service", entry.service())
