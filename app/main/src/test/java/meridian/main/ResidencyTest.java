@@ -13,6 +13,7 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.cache.cli.RespClient;
 import meridian.cli.local.ClusterPlan;
+import meridian.component.StoredTexts;
 import meridian.store.Outbox;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
@@ -20,6 +21,8 @@ import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("node")
@@ -94,6 +97,25 @@ class ResidencyTest {
                 assertThat(client.request("scan", "0", "match", "o*")).isEqualTo(List.of("$0", List.of("$other")));
             }
 
+            assertOnlyInEu(cluster);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void the_arguments_of_a_run_stay_in_its_regions_and_are_deleted_with_the_application() {
+        try (TestCluster cluster = start("autoscale: {process: {enabled: true}}")) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            StoredTexts texts = new StoredTexts(cluster.node(0), "applications/shop");
+            commands.done(
+                    "apply " + file("{name: shop, survive: none, residency: eu, jobs: {report: {command: [id]}}}"));
+
+            assertThat(commands.done("app run shop report" + inUs(cluster) + " -- echo " + MARKER))
+                    .contains(MARKER);
+
+            assertThat(texts.names()).hasSize(1);
+            commands.done("app delete shop --yes");
+            assertThat(texts.names()).isEmpty();
             assertOnlyInEu(cluster);
         }
     }

@@ -25,6 +25,10 @@ import java.util.stream.Stream;
 import meridian.access.Caller;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
+import meridian.deploy.state.Release;
+import meridian.pipeline.Progress;
+import meridian.query.QueryApi;
+import meridian.server.ApplicationText;
 import meridian.server.Json;
 import meridian.store.KeyValue;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +98,16 @@ class StoredFormatsTest {
         }
         needed.removeAll(found);
         assertThat(needed).as("add lines to formats/json.txt for these").isEmpty();
+    }
+
+    @Test
+    void no_row_of_the_system_state_can_have_the_text_of_an_application() {
+        assertThat(StoredTypes.partsOf(Progress[].class)).contains(ApplicationText.class);
+        assertThat(types.rows).contains(Release.class, QueryApi.View.class);
+
+        assertThat(types.rows)
+                .as("all regions store these rows: keep the text in StoredTexts, or fetch it on request")
+                .noneMatch(row -> StoredTypes.partsOf(row).contains(ApplicationText.class));
     }
 
     @Test

@@ -49,6 +49,8 @@ final class StoredTypes {
     /** These classes keep a class that one of those methods was given. */
     private static final Set<String> JSON_HOLDERS = Set.of("meridian/cluster/Rpc$Codec", "meridian/query/Catalog");
 
+    private static final Set<String> ROW_CLASSES = Set.of("meridian/cluster/JsonRow", "meridian/query/Catalog");
+
     private static final Pattern RELEVANT =
             Pattern.compile("ByteReader|RowFormat|Rpc\\.|JsonRow|Json\\.decode|Catalog<");
     private static final Set<Class<?>> INPUTS = Set.of(ByteReader.class, byte[].class, Bytes.class, KeyValue.class);
@@ -56,13 +58,14 @@ final class StoredTypes {
     /** The records and enums in JSON values, by name. */
     final Map<String, Class<?>> json = new TreeMap<>();
 
+    /** The types of the rows in the system state, of which every node has a replica. */
+    final Set<Class<?>> rows = new HashSet<>();
+
     /** The static methods that turn nothing but bytes into a value, by class and name. */
     final Map<String, Method> decoders = new TreeMap<>();
 
     /** The calls of {@link ByteReader} in each class. */
     final Map<String, String> reads = new TreeMap<>();
-
-    private final Set<Type> visited = new HashSet<>();
 
     StoredTypes() throws IOException, ReflectiveOperationException {
         scanSources(Path.of("../../workers/api/src/main/java"));
@@ -123,8 +126,12 @@ final class StoredTypes {
                         .as("%s.%s passes on a class: add it to JSON_METHODS", owner, method)
                         .hasSizeGreaterThanOrEqualTo(count);
                 for (int i = 0; i < count; i++) {
-                    addJson(resolve("()" + literals.removeLast().descriptorString())
-                            .returnType());
+                    Class<?> type = resolve("()" + literals.removeLast().descriptorString())
+                            .returnType();
+                    addJson(type);
+                    if (ROW_CLASSES.contains(call.owner().asInternalName())) {
+                        rows.add(type);
+                    }
                 }
             }
         }
@@ -134,20 +141,32 @@ final class StoredTypes {
         return JSON_METHODS.contains(owner.substring(owner.lastIndexOf('/') + 1) + "." + method);
     }
 
-    private void addJson(Type type) {
+    private void addJson(Class<?> type) {
+        for (Class<?> part : partsOf(type)) {
+            if (part.isRecord() || part.isEnum()) {
+                json.put(part.getName(), part);
+            }
+        }
+    }
+
+    /** Returns the type and all that its JSON can contain. */
+    static Set<Class<?>> partsOf(Class<?> type) {
+        Set<Class<?>> parts = new HashSet<>();
+        addParts(type, parts);
+        return parts;
+    }
+
+    private static void addParts(Type type, Set<Class<?>> parts) {
         if (type instanceof ParameterizedType generic) {
-            addJson(generic.getRawType());
-            Stream.of(generic.getActualTypeArguments()).forEach(this::addJson);
-        } else if (type instanceof Class<?> plain && visited.add(plain)) {
+            addParts(generic.getRawType(), parts);
+            Stream.of(generic.getActualTypeArguments()).forEach(each -> addParts(each, parts));
+        } else if (type instanceof Class<?> plain && parts.add(plain)) {
             if (plain.isArray()) {
-                addJson(plain.componentType());
-            } else if (plain.isRecord() || plain.isEnum()) {
-                json.put(plain.getName(), plain);
-                Stream.ofNullable(plain.getRecordComponents())
-                        .flatMap(Stream::of)
-                        .forEach(field -> addJson(field.getGenericType()));
-            } else if (plain.isSealed()) {
-                Stream.of(plain.getPermittedSubclasses()).forEach(this::addJson);
+                addParts(plain.componentType(), parts);
+            } else if (plain.isRecord()) {
+                Stream.of(plain.getRecordComponents()).forEach(field -> addParts(field.getGenericType(), parts));
+            } else if (plain.isSealed() && !plain.isEnum()) {
+                Stream.of(plain.getPermittedSubclasses()).forEach(each -> addParts(each, parts));
             }
         }
     }

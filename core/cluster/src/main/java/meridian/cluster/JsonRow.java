@@ -5,10 +5,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.server.Json;
 import meridian.server.RequestMemory;
 import meridian.store.KeyValue;
 
-/** One key of a table, whose value is JSON. Reads without a transaction are from the local replica. */
+/**
+ * One key of a table, whose value is JSON. Reads without a transaction are from the local replica. The value must not
+ * have an {@link meridian.server.ApplicationText}.
+ */
 public final class JsonRow<T> {
     /** A page is charged only after it has been read, so it is small. */
     private static final int PAGE_ROWS = 32;
@@ -35,7 +39,7 @@ public final class JsonRow<T> {
     }
 
     public void put(Table.Txn txn, T value) {
-        txn.put(key, Bytes.wrap(codec.encode().apply(value)));
+        txn.put(key, Bytes.wrap(Json.encodeShared(value)));
     }
 
     public void delete(Table.Txn txn) {

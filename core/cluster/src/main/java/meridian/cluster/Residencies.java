@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import meridian.base.Clock;
 import meridian.base.NodeId;
+import meridian.server.ApplicationText;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
 
@@ -86,6 +87,13 @@ public final class Residencies implements AutoCloseable {
         strictRefusal(id).ifPresent(reason -> {
             throw new Refusal(reason);
         });
+    }
+
+    /**
+     * Returns the text for a response to a client, or else the {@link #strictRefusal}. The result must not be stored.
+     */
+    public String show(String id, ApplicationText text) {
+        return text.isEmpty() ? "" : strictRefusal(id).orElseGet(text::reveal);
     }
 
     /** Returns what this node's logs may say about a request: its key or object name, or only the resource if those must not be stored here. */

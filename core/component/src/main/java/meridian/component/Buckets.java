@@ -19,6 +19,9 @@ public interface Buckets {
 
     String SYSTEM_TELEMETRY = "telemetry/";
 
+    /** The folder of {@link StoredTexts}. Its keys continue with the id of a resource. */
+    String SYSTEM_TEXTS = "texts/";
+
     /** The folders of {@link #SYSTEM} that are backed up with the bucket. The others belong to running processes. */
     List<String> SYSTEM_BACKED_UP = List.of(SYSTEM_BUILDS, SYSTEM_MODELS, SYSTEM_SECRETS, SYSTEM_TELEMETRY);
 

@@ -37,6 +37,9 @@ public final class Json {
 
     private static final ObjectMapper STRICT = mapper(true);
 
+    /** The attribute of a writer whose output all nodes store. */
+    private static final String SHARED = "shared";
+
     private Json() {}
 
     private static ObjectMapper mapper(boolean requiresFields) {
@@ -46,7 +49,9 @@ public final class Json {
                 .setAnnotationIntrospector(new RecordRules(requiresFields))
                 .registerModule(new SimpleModule()
                         .addSerializer(Bytes.class, new BytesSerializer())
-                        .addDeserializer(Bytes.class, new BytesDeserializer()));
+                        .addDeserializer(Bytes.class, new BytesDeserializer())
+                        .addSerializer(ApplicationText.class, new TextSerializer())
+                        .addDeserializer(ApplicationText.class, new TextDeserializer()));
     }
 
     /** Returns a reader of trees for input from clients, whose size or depth must be limited. */
@@ -81,6 +86,15 @@ public final class Json {
     public static byte[] encode(Object value) {
         try {
             return MAPPER.writeValueAsBytes(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Encodes a value that nodes in any region may store. It fails if the value has an {@link ApplicationText}. */
+    public static byte[] encodeShared(Object value) {
+        try {
+            return MAPPER.writer().withAttribute(SHARED, true).writeValueAsBytes(value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -127,6 +141,24 @@ public final class Json {
                         .isAnnotationPresent(Nullable.class);
             }
             return null;
+        }
+    }
+
+    private static final class TextSerializer extends JsonSerializer<ApplicationText> {
+        @Override
+        public void serialize(ApplicationText value, JsonGenerator json, SerializerProvider provider)
+                throws IOException {
+            if (provider.getAttribute(SHARED) != null) {
+                throw new IOException("The text of an application must not be stored on all nodes.");
+            }
+            json.writeString(value.reveal());
+        }
+    }
+
+    private static final class TextDeserializer extends JsonDeserializer<ApplicationText> {
+        @Override
+        public ApplicationText deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return ApplicationText.of(context.readValue(json, String.class));
         }
     }
 

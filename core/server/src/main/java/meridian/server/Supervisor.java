@@ -122,18 +122,20 @@ public final class Supervisor implements AutoCloseable {
             this(state, Optional.empty());
         }
 
-        /** Returns an empty string unless the process has failed. */
-        public String error() {
-            return exit.map(Exit::describe).orElse(state == State.FAILED ? "its process does not respond" : "");
+        /** Returns an empty text unless the process has failed. */
+        public ApplicationText error() {
+            return exit.map(Exit::describe)
+                    .orElse(ApplicationText.of(state == State.FAILED ? "its process does not respond" : ""));
         }
     }
 
     /**
      * Why a process has ended.
      *
+     * @param message has nothing of its output
      * @param lastLogLine empty if it logged nothing, or if the supervisor ended it
      */
-    public record Exit(Reason reason, String message, String lastLogLine) {
+    public record Exit(Reason reason, String message, ApplicationText lastLogLine) {
         public enum Reason {
             /** It has exited with the code of a JVM whose heap is exhausted. */
             HEAP_EXHAUSTED,
@@ -146,8 +148,14 @@ public final class Supervisor implements AutoCloseable {
             ABORTED
         }
 
-        public String describe() {
-            return lastLogLine.isEmpty() ? message : message + " (last logged: " + lastLogLine + ")";
+        Exit(Reason reason, String message) {
+            this(reason, message, ApplicationText.EMPTY);
+        }
+
+        public ApplicationText describe() {
+            return lastLogLine.isEmpty()
+                    ? ApplicationText.of(message)
+                    : lastLogLine.between(message + " (last logged: ", ")");
         }
     }
 
@@ -195,7 +203,7 @@ public final class Supervisor implements AutoCloseable {
                     return;
                 }
                 status = new Status(State.FAILED, Optional.of(exit));
-                String error = exit.describe();
+                String error = exit.message();
                 if (!program.failed(exit)) {
                     LOG.info("Process {} has ended: {}", settings.name, error);
                     return;
@@ -228,7 +236,7 @@ public final class Supervisor implements AutoCloseable {
                 awaitExit(process.destroyForcibly(), Duration.ofNanos(Long.MAX_VALUE));
             }
         } catch (IOException | RuntimeException e) {
-            return new Exit(Exit.Reason.ABORTED, String.valueOf(e.getMessage()), "");
+            return new Exit(Exit.Reason.ABORTED, String.valueOf(e.getMessage()));
         }
     }
 
@@ -244,8 +252,8 @@ public final class Supervisor implements AutoCloseable {
 
     private static Optional<Exit> violationOf(Child child) {
         return child.violation()
-                .map(found -> new Exit(
-                        found.ofMemory() ? Exit.Reason.MEMORY_LIMIT : Exit.Reason.ABORTED, found.message(), ""));
+                .map(found ->
+                        new Exit(found.ofMemory() ? Exit.Reason.MEMORY_LIMIT : Exit.Reason.ABORTED, found.message()));
     }
 
     private Child launch() throws IOException, InterruptedException {
@@ -317,13 +325,13 @@ public final class Supervisor implements AutoCloseable {
         for (long polls = 1; !process.waitFor(settings.pollInterval); polls++) {
             if (restarting) {
                 status = new Status(State.STARTING);
-                return new Exit(Exit.Reason.ABORTED, "it was restarted", "");
+                return new Exit(Exit.Reason.ABORTED, "it was restarted");
             }
             silent = instance.poll() ? 0 : silent + 1;
             status = new Status(silent < UNRESPONSIVE_POLLS ? State.READY : State.FAILED);
             failures = polls > STABLE_POLLS && silent == 0 ? 0 : failures;
             if (silent == KILL_POLLS) {
-                return new Exit(Exit.Reason.UNRESPONSIVE, "its process did not respond and was killed", "");
+                return new Exit(Exit.Reason.UNRESPONSIVE, "its process did not respond and was killed");
             }
         }
         return withLastLogLine(reasonOf(process), "its process exited with code " + process.exitValue());
@@ -335,7 +343,7 @@ public final class Supervisor implements AutoCloseable {
 
     private Exit withLastLogLine(Exit.Reason reason, String message) {
         awaitLastLines();
-        return new Exit(reason, message, lastLogLine);
+        return new Exit(reason, message, ApplicationText.of(lastLogLine));
     }
 
     @Override

@@ -64,7 +64,9 @@ class SupervisorTest {
         try (Supervisor supervisor = supervise("echo no such file >&2; sleep 0.1; exit 3", Long.MAX_VALUE)) {
             await(
                     supervisor,
-                    status -> status.error().equals("its process exited with code 3 (last logged: no such file)"));
+                    status -> status.error()
+                            .reveal()
+                            .equals("its process exited with code 3 (last logged: no such file)"));
             assertThat(started.take().pid()).isNotEqualTo(started.take().pid());
         }
     }
@@ -74,7 +76,7 @@ class SupervisorTest {
         try (Supervisor supervisor = supervise("exec cat", Long.MAX_VALUE)) {
             Process first = started.take();
             responds = false;
-            await(supervisor, status -> status.error().contains("not respond"));
+            await(supervisor, status -> status.error().reveal().contains("not respond"));
             first.waitFor();
             responds = true;
             await(supervisor, status -> status.state() == State.READY);
@@ -85,7 +87,7 @@ class SupervisorTest {
     void a_process_above_its_memory_limit_is_killed() throws InterruptedException {
         try (Supervisor supervisor = supervise("text=$(head -c 4000000 /dev/zero | tr '\\0' x); read line", 2 << 20)) {
             started.take().waitFor();
-            await(supervisor, status -> status.error().matches("out of memory.*exceeded 2 MiB.*"));
+            await(supervisor, status -> status.error().reveal().matches("out of memory.*exceeded 2 MiB.*"));
         }
     }
 

@@ -390,7 +390,9 @@ final class ScaleOperations implements Resource<EmbeddedFile, ScaleApi.Regions> 
                 pool.desired(),
                 live.ready(),
                 live.condition().state(),
-                live.condition().reason(),
+                agent.logs()
+                        .showCrash(target.name(), live.condition(), live.instances())
+                        .reason(),
                 pool.controller());
     }
 

@@ -115,7 +115,7 @@ public final class DeployApi {
 
     /**
      * @param sources the build or the image of each service and job
-     * @param message what it is waiting for, or its result
+     * @param message what it is waiting for, or its result. That of a single failed release ends with the last output
      * @param differences only for a single release, and for users who may change the application
      */
     public record ReleaseSummary(

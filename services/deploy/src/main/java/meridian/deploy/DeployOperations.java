@@ -13,6 +13,7 @@ import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.process.InstanceLogs;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Spelling;
+import meridian.cluster.ResidencyTable;
 import meridian.component.api.Declaration;
 import meridian.component.api.Endpoints;
 import meridian.component.api.Releases;
@@ -51,11 +52,11 @@ final class DeployOperations {
         api.read(
                 DeployApi.RELEASES,
                 (request, name) -> state.releases(readable(request, name)).stream()
-                        .map(release -> statuses.summary(name, release, false))
+                        .map(release -> statuses.summary(name, release))
                         .toArray(DeployApi.ReleaseSummary[]::new));
         api.read(
                 DeployApi.RELEASE,
-                (request, wanted) -> statuses.summary(
+                (request, wanted) -> statuses.details(
                         wanted.name(),
                         state.find(readable(request, wanted.name()), wanted.number())
                                 .orElseThrow(() -> Refusal.notFound("release", Integer.toString(wanted.number()))),
@@ -73,7 +74,7 @@ final class DeployOperations {
         registerUploads(api);
     }
 
-    /** The audit log names the command, since no release records it. */
+    /** The audit log names the command, since no release records it. Outside the residency it names only the job. */
     private DeployApi.RunSummary run(Request request, DeployApi.NewRun wanted) {
         String application = existing(writable(request, wanted.name()));
         parts.credentials().noteDeployment(request, application);
@@ -86,9 +87,11 @@ final class DeployOperations {
         Declaration.require(
                 line.length() <= COMMAND_LENGTH_MAX && !line.contains("\0"),
                 "A command has at most " + COMMAND_LENGTH_MAX + " characters, and no NUL.");
+        String id = ResidencyTable.APPLICATIONS + application;
+        parts.node().residencies().requireServable(id);
         return request.audited(
                 "Applications/run",
-                application + ": " + line,
+                application + ": " + (parts.node().residencies().allowsHere(id) ? line : wanted.job()),
                 () -> DeployApi.RunSummary.of(
                         wanted.job(),
                         parts.scheduler()

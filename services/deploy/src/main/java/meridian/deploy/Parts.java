@@ -9,6 +9,7 @@ import meridian.component.api.Request;
 import meridian.deploy.build.BuildStore;
 import meridian.deploy.rollout.Instances;
 import meridian.deploy.rollout.Rollouts;
+import meridian.deploy.run.RunCommands;
 import meridian.deploy.run.Scheduler;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
@@ -23,11 +24,13 @@ record Parts(
         BuildStore builds,
         Instances instances,
         Rollouts rollouts,
+        RunCommands commands,
         Scheduler scheduler) {
     static Parts of(NodeContext node, DeployConfig config) {
         DeployState state = new DeployState(node.state(), node.environment().clock());
         ServiceTargets targets = node.services().use(ServiceTargets.class);
         Instances instances = new Instances(node, targets);
+        RunCommands commands = new RunCommands(node, state, new SecretValues(node)::usesObjects);
         return new Parts(
                 node,
                 state,
@@ -37,7 +40,8 @@ record Parts(
                 new BuildStore(node, config.buildBytesMax(), targets.agent().quotas()),
                 instances,
                 new Rollouts(node, state, targets, instances, config.runLease()),
-                new Scheduler(node, state, targets.agent(), config.runLease()));
+                commands,
+                new Scheduler(node, state, commands, targets.agent(), config.runLease()));
     }
 
     Deployment deployment(String application) {

@@ -141,6 +141,17 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         throw busy(application);
     }
 
+    /** The message of a failed release has its number, and so identifies it. */
+    @Override
+    public String showOutput(String application, String failure) {
+        for (Release release : state.releases(application)) {
+            if (StatusReader.outcomeOf(application, release).equals(failure)) {
+                return statuses.showOutput(application, release);
+            }
+        }
+        return "";
+    }
+
     private record Reason(String author, String cause, List<String> differences, String sections) {}
 
     private OptionalInt begin(
@@ -362,6 +373,7 @@ final class ReleaseResource implements Releases<EmbeddedFile> {
         parts.builds().deleteAll(application);
         parts.secrets().deleteAll(application);
         parts.credentials().delete(application);
+        parts.commands().deleteAll(application);
         parts.targets().forget(application);
         state.delete(application);
     }

@@ -82,7 +82,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         this.agent = parts.targets().agent();
         this.releases = new ReleaseResource(parts);
         this.cache = new BuildCache(node, parts.builds(), agent.user().isPresent());
-        this.runner = new Runner(node, state, agent, () -> runs.thenAccept(Job::trigger));
+        this.runner = new Runner(node, state, parts.commands(), agent, () -> runs.thenAccept(Job::trigger));
         node.services().offer(ReleaseInputs.class, this);
         new DeployOperations(parts, releases).register();
 
@@ -160,6 +160,7 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
         state.deployments().forEach((application, deployment) -> {
             state.prune(application, deployment);
             parts.secrets().prune(application);
+            parts.commands().prune(application);
         });
         parts.builds()
                 .expire(

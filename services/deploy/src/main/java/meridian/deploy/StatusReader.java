@@ -9,8 +9,10 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
+import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus.Phase;
+import meridian.autoscale.process.InstanceLogs;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.component.GatewayLoad;
 import meridian.component.ServiceRoutes;
@@ -20,6 +22,7 @@ import meridian.deploy.spec.Programs;
 import meridian.deploy.spec.Service;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
+import meridian.deploy.state.FailedProcess;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.deploy.state.Run;
@@ -92,7 +95,33 @@ public final class StatusReader {
                 .orElse("");
     }
 
-    DeployApi.ReleaseSummary summary(String application, Release release, boolean withDifferences) {
+    /** Returns the last output of the process that has made a release fail, for a response to a client. */
+    String showOutput(String application, Release release) {
+        FailedProcess process = release.failedProcess();
+        return process == null
+                ? ""
+                : logs().showLastOutput(ServiceTarget.nameOf(application, process.service()), process.id());
+    }
+
+    private InstanceLogs logs() {
+        return parts.targets().agent().logs();
+    }
+
+    /** Returns a release for a list, and so without its differences and its output. */
+    DeployApi.ReleaseSummary summary(String application, Release release) {
+        return describe(application, release, "", List.of());
+    }
+
+    DeployApi.ReleaseSummary details(String application, Release release, boolean withDifferences) {
+        return describe(
+                application,
+                release,
+                showOutput(application, release),
+                withDifferences ? release.differences() : List.of());
+    }
+
+    private DeployApi.ReleaseSummary describe(
+            String application, Release release, String output, List<String> differences) {
         return new DeployApi.ReleaseSummary(
                 release.number(),
                 release.millis(),
@@ -103,9 +132,9 @@ public final class StatusReader {
                         ? Optional.ofNullable(parts.deployment(application).rollout())
                                 .map(Rollout::activity)
                                 .orElse("")
-                        : release.message(),
+                        : release.message() + output,
                 sourcesOf(release),
-                withDifferences ? release.differences() : List.of());
+                differences);
     }
 
     DeployApi.Status status(String application) {
@@ -126,7 +155,10 @@ public final class StatusReader {
                         each.getKey(),
                         sourceOf(each.getValue().process()),
                         urls(each.getValue().routes()),
-                        regions(pools.getOrDefault(each.getKey(), Map.of()), responses)))
+                        regions(
+                                ServiceTarget.nameOf(application, each.getKey()),
+                                pools.getOrDefault(each.getKey(), Map.of()),
+                                responses)))
                 .toList();
         List<DeployApi.JobStatus> jobs =
                 state.release(application, deployment.current()).programs().jobs().entrySet().stream()
@@ -153,12 +185,15 @@ public final class StatusReader {
                         failed));
     }
 
-    private static List<DeployApi.RegionStatus> regions(
-            Map<String, ScaleApi.Live> pools, Map<String, GatewayLoad.Responses> responses) {
+    private List<DeployApi.RegionStatus> regions(
+            String target, Map<String, ScaleApi.Live> pools, Map<String, GatewayLoad.Responses> responses) {
         return pools.entrySet().stream()
                 .map(each -> new DeployApi.RegionStatus(
                         each.getKey(),
-                        each.getValue().condition(),
+                        logs().showCrash(
+                                        target,
+                                        each.getValue().condition(),
+                                        each.getValue().instances()),
                         each.getValue().instances().stream()
                                 .map(instance -> new DeployApi.InstanceSummary(
                                         instance, responses.getOrDefault(instance.id(), GatewayLoad.Responses.NONE)))

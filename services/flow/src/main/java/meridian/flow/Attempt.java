@@ -22,6 +22,7 @@ import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
 import meridian.pipeline.WorkerApi;
+import meridian.server.ApplicationText;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 
@@ -302,23 +303,31 @@ final class Attempt {
         }
     }
 
-    void recordError(String message) {
-        state.fenced(fence, txn -> state.lastError(deployed.name()).put(txn, new FlowState.LastError(message, now())));
+    /** An attempt that was replaced must not overwrite the errors of its successor. */
+    private StoredErrors errors() {
+        state.checkFence(fence);
+        return new StoredErrors(resources.node(), deployed.name());
+    }
+
+    void recordError(ApplicationText error) {
+        FlowState.LastError row = new FlowState.LastError(errors().store(StoredErrors.LAST, error), now());
+        state.fenced(fence, txn -> state.lastError(deployed.name()).put(txn, row));
         account.revokeTokens(fence.attempt());
     }
 
-    void settle(PipelineState result, Progress progress, String error) {
+    void settle(PipelineState result, Progress progress, ApplicationText error) {
         if (result == PipelineState.FINISHED) {
             resources.topics().abortTransactions(id -> names.precedes(id, fence.attempt()));
         }
         account.revokeTokens(fence.attempt());
-        state.fenced(
-                fence,
-                txn -> state.settled(deployed.name())
-                        .put(
-                                txn,
-                                new FlowState.Settled(
-                                        deployed.deployment().revision(), result, now(), progress, error)));
+        StoredErrors errors = errors();
+        FlowState.Settled row = new FlowState.Settled(
+                deployed.deployment().revision(),
+                result,
+                now(),
+                errors.store(progress),
+                errors.store(StoredErrors.SETTLED, error));
+        state.fenced(fence, txn -> state.settled(deployed.name()).put(txn, row));
     }
 
     private long now() {

@@ -165,7 +165,7 @@ final class Deployer {
                 pipeline.name(),
                 version.number(),
                 pipeline.isBatch(),
-                Statuses.parts(pipeline, plan, Runner.Report.NONE),
+                Statuses.parts(pipeline, plan),
                 kept.isPresent(),
                 kept.map(old -> old.stateNotIn(plan)).orElse(List.of()),
                 kept.map(plan::stateNotIn).orElse(List.of()));

@@ -18,9 +18,11 @@ import meridian.component.Quarantine;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
+import meridian.server.ApplicationText;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.Tasks;
 import meridian.server.sandbox.Sandbox;
 import org.jspecify.annotations.Nullable;
 
@@ -50,12 +52,28 @@ final class Execution implements Supervisor.Program {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable Worker worker;
     private volatile boolean stopping;
-    private volatile String error = "";
+    private volatile ApplicationText error = ApplicationText.EMPTY;
     private int crashes;
     private volatile Progress progress = Progress.NONE;
     private volatile Map<String, Long> lags = Map.of();
     private @Nullable Attempt attempt;
     private WorkerApi.@Nullable Launch launch;
+
+    /** The supervisor logs the message of an exception, so the worker's error is not in that. */
+    private static final class WorkerFailure extends RuntimeException {
+        private final transient ApplicationText error;
+        private final boolean isPermanent;
+
+        WorkerFailure(ApplicationText error, boolean isPermanent) {
+            super("its job has failed; see `meridian flow show`");
+            this.error = error;
+            this.isPermanent = isPermanent;
+        }
+
+        static WorkerFailure of(ApplicationText reason) {
+            return new WorkerFailure(reason.between("The worker failed: ", ""), false);
+        }
+    }
 
     Execution(Resources resources, Workers workers, FlowState.Deployed deployed, WorkerLog log) {
         this.resources = resources;
@@ -84,7 +102,7 @@ final class Execution implements Supervisor.Program {
         Attempt next = new Attempt(resources, workers, deployed);
         attempt = next;
         if (worker != null) {
-            fail(next, new Refusal("The worker failed: " + processError()));
+            fail(next, WorkerFailure.of(processError()));
         }
         String item = PipelineKind.KIND.id(deployed.name()) + "@" + deployment().revision();
         try (var _ = resources.node().quarantine().begin(item, Quarantine.Scope.CLUSTER)) {
@@ -99,11 +117,15 @@ final class Execution implements Supervisor.Program {
     }
 
     private void fail(Attempt failed, RuntimeException cause) {
-        error = String.valueOf(cause.getMessage());
+        WorkerFailure failure = cause instanceof WorkerFailure reported
+                ? reported
+                : new WorkerFailure(
+                        ApplicationText.of(Tasks.messageOf(cause)), cause instanceof Attempt.PermanentFailure);
+        error = failure.error;
         worker = null;
-        log.add(error);
+        log.add(error.reveal());
         failed.recordError(error);
-        if (cause instanceof Attempt.PermanentFailure) {
+        if (failure.isPermanent) {
             failed.settle(PipelineState.FAILED, progress, error);
         }
     }
@@ -192,15 +214,15 @@ final class Execution implements Supervisor.Program {
                 throw found;
             }
             if (outcome.state() == Future.State.FAILED && process.isAlive()) {
-                throw new Refusal("The worker failed: " + outcome.exceptionNow().getMessage());
+                throw WorkerFailure.of(ApplicationText.of(Tasks.messageOf(outcome.exceptionNow())));
             }
             if (outcome.state() == Future.State.SUCCESS && !stopping) {
                 WorkerApi.Outcome ended = outcome.resultNow();
                 progress = ended.progress();
                 switch (ended.ending()) {
-                    case FINISHED -> own.settle(PipelineState.FINISHED, progress, "");
-                    case FAILED -> throw new Attempt.PermanentFailure(ended.error());
-                    case CRASHED, STOPPED -> throw new Refusal(ended.error());
+                    case FINISHED -> own.settle(PipelineState.FINISHED, progress, ApplicationText.EMPTY);
+                    case FAILED -> throw new WorkerFailure(ended.error(), true);
+                    case CRASHED, STOPPED -> throw new WorkerFailure(ended.error(), false);
                 }
                 stopping = true;
             }
@@ -215,7 +237,7 @@ final class Execution implements Supervisor.Program {
         private void report(Progress reported) {
             if (reported.running() && !running) {
                 running = true;
-                error = "";
+                error = ApplicationText.EMPTY;
                 inspection.trigger();
             }
             degraded = reported.isDegraded();
@@ -231,9 +253,9 @@ final class Execution implements Supervisor.Program {
         }
     }
 
-    private record Condition(PipelineState state, String reason) {}
+    private record Condition(PipelineState state, ApplicationText reason) {}
 
-    private String processError() {
+    private ApplicationText processError() {
         Supervisor.Status status = supervisor.join().status();
         return status.exit()
                 .filter(exit -> exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED)
@@ -245,26 +267,28 @@ final class Execution implements Supervisor.Program {
 
     private Condition condition() {
         Worker current = worker;
-        String processError = processError();
+        ApplicationText processError = processError();
         if (current != null && current.process.isAlive()) {
             if (current.degraded) {
-                return new Condition(PipelineState.DEGRADED, "");
+                return new Condition(PipelineState.DEGRADED, ApplicationText.EMPTY);
             }
             List<String> stalled = progress.stalledParts();
             if (current.running && current.runningPolls.get() > STARTED_POLLS && !stalled.isEmpty()) {
                 return new Condition(
                         PipelineState.DEGRADED,
-                        "Stalled: " + Formats.list(stalled) + ". Windows and joins wait for the missing records.");
+                        ApplicationText.of("Stalled: " + Formats.list(stalled)
+                                + ". Windows and joins wait for the missing records."));
             }
             if (current.running) {
-                String reason =
-                        isCheckpointOverdue() ? "A checkpoint is overdue, so results are delayed." : processError;
+                ApplicationText reason = isCheckpointOverdue()
+                        ? ApplicationText.of("A checkpoint is overdue, so results are delayed.")
+                        : processError;
                 return new Condition(reason.isEmpty() ? PipelineState.RUNNING : PipelineState.DEGRADED, reason);
             }
             // On a busy machine a new JVM does not respond for some seconds.
-            processError = "";
+            processError = ApplicationText.EMPTY;
         }
-        String reason = error.isEmpty() ? processError : error;
+        ApplicationText reason = error.isEmpty() ? processError : error;
         return new Condition(reason.isEmpty() ? PipelineState.STARTING : PipelineState.RESTARTING, reason);
     }
 
@@ -290,12 +314,12 @@ final class Execution implements Supervisor.Program {
                 .isPresent();
     }
 
-    /** Lets the worker complete a last checkpoint. Returns why it has not, or an empty string. */
-    String stop(boolean drain) throws InterruptedException {
+    /** Lets the worker complete a last checkpoint. Returns why it has not, or an empty text. */
+    ApplicationText stop(boolean drain) throws InterruptedException {
         stopping = true;
         Worker current = worker;
         if (current == null || current.outcome.isDone()) {
-            return "";
+            return ApplicationText.EMPTY;
         }
         long seconds = drain && current.running ? DRAIN_SECONDS_MAX : STOP_SECONDS_MAX;
         current.rpc.call(WorkerApi.STOP, drain);
@@ -304,7 +328,7 @@ final class Execution implements Supervisor.Program {
             progress = ended.progress();
             return ended.error();
         } catch (ExecutionException | TimeoutException _) {
-            return "the worker did not stop within " + seconds + " s";
+            return ApplicationText.of("the worker did not stop within " + seconds + " s");
         }
     }
 

@@ -114,7 +114,10 @@ public final class FlowApi {
             List<String> inputs,
             Map<String, String> columns,
             Map<String, Long> values,
-            Progress.@Nullable PartError error) {}
+            @Nullable PartError error) {}
+
+    /** @param current whether the part still fails */
+    public record PartError(String message, long millis, boolean current) {}
 
     /** Times are in Unix time, and 0 if there is none. */
     public record Status(

@@ -195,6 +195,7 @@ record FlowOperations(NodeContext node, FlowState state, Resources resources, De
                 .delete(resources.topics().list().keySet().stream()
                         .filter(topic -> topic.startsWith(Names.of(name).prefix()))
                         .toList());
+        new StoredErrors(node, name).deleteAll();
         state.update(txn -> {
             if (!state.deployment(name).get(txn).equals(Optional.of(pipeline.deployment()))) {
                 throw new Refusal("The pipeline was started again meanwhile.");

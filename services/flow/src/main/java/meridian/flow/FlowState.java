@@ -23,7 +23,10 @@ import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Refusal;
 
-/** The component's rows in the system state. Reads are from the local replica. */
+/**
+ * The component's rows in the system state. Reads are from the local replica. For the errors in them see {@link
+ * StoredErrors}.
+ */
 final class FlowState {
     static final String PIPELINES = "pipelines/";
     static final String RUNS = "runs/";
@@ -48,7 +51,12 @@ final class FlowState {
     record Fence(String pipeline, long attempt, long epoch, long generation) {}
 
     /** The end of the work for one revision of the deployment. */
-    record Settled(long revision, PipelineState state, long millis, Progress progress, String error) {}
+    record Settled(long revision, PipelineState state, long millis, Totals progress, String error) {}
+
+    /** The last {@link Progress} of a settled pipeline. */
+    record Totals(boolean running, Map<String, Map<String, Long>> values, Map<String, FlowApi.PartError> errors) {
+        static final Totals NONE = new Totals(false, Map.of(), Map.of());
+    }
 
     record LastError(String message, long millis) {}
 
@@ -182,26 +190,26 @@ final class FlowState {
             return Optional.of(afterRestore(deployed));
         }
         if (deployed.deployment.goal() == Deployment.Goal.PACKAGED) {
-            return Optional.of(new Settled(0, PipelineState.PACKAGED, 0, Progress.NONE, ""));
+            return Optional.of(new Settled(0, PipelineState.PACKAGED, 0, Totals.NONE, ""));
         }
         return settled(deployed.name()).get().filter(each -> each.revision == deployed.deployment.revision());
     }
 
     private Settled afterRestore(Deployed deployed) {
         if (deployed.deployment.goal() == Deployment.Goal.STOPPED) {
-            return new Settled(0, PipelineState.STOPPED, 0, Progress.NONE, "");
+            return new Settled(0, PipelineState.STOPPED, 0, Totals.NONE, "");
         }
         return checkpoint(deployed.name()).get().isPresent()
                 ? new Settled(
                         0,
                         PipelineState.PAUSED,
                         0,
-                        Progress.NONE,
+                        Totals.NONE,
                         RestoreAdvice.withState(
                                 deployed.pipeline,
                                 restoredWhole(deployed.name(), "").below().keySet(),
                                 repeatedOutputs()))
-                : new Settled(0, PipelineState.FAILED, 0, Progress.NONE, RestoreAdvice.withoutState(deployed.pipeline));
+                : new Settled(0, PipelineState.FAILED, 0, Totals.NONE, RestoreAdvice.withoutState(deployed.pipeline));
     }
 
     /** Returns the outputs to which restored pipelines write results a second time. */

@@ -12,7 +12,7 @@ record Rescaler(FlowState state, Statuses statuses) implements Pipelines {
     @Override
     public Pipelines.Utilization utilization(String pipeline) {
         FlowState.Deployed deployed = find(pipeline);
-        FlowApi.Status status = statuses.of(deployed).join();
+        FlowApi.Status status = statuses.withoutLastError(deployed).join();
         boolean running = status.state() == PipelineState.RUNNING || status.state() == PipelineState.DEGRADED;
         if (status.batch() || !(running || status.state() == PipelineState.STARTING)) {
             throw new Refusal("Pipeline \"" + pipeline + "\" is "

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.cluster.Job;
 import meridian.pipeline.Progress;
+import meridian.server.ApplicationText;
 import org.jspecify.annotations.Nullable;
 
 /** Brings one pipeline on this node to the goal of its deployment. */
@@ -19,8 +20,12 @@ final class Runner implements AutoCloseable {
     private Progress lastProgress = Progress.NONE;
 
     /** @param revision the revision of the deployment that the report is about */
-    record Report(long revision, PipelineState state, String error, Progress progress) {
-        static final Report NONE = new Report(0, PipelineState.STARTING, "", Progress.NONE);
+    record Report(long revision, PipelineState state, ApplicationText error, Progress progress) {
+        static final Report NONE = withoutWorker(PipelineState.STARTING, "");
+
+        static Report withoutWorker(PipelineState state, String reason) {
+            return new Report(0, state, ApplicationText.of(reason), Progress.NONE);
+        }
     }
 
     Runner(String name, Resources resources, Workers workers) {
@@ -44,7 +49,7 @@ final class Runner implements AutoCloseable {
                                 .equals(Optional.of(
                                         resources.node().links().self().name())));
         Execution current = execution;
-        String stopError = "";
+        ApplicationText stopError = ApplicationText.EMPTY;
         if (current != null && !wanted.map(FlowState.Deployed::deployment).equals(Optional.of(current.deployment()))) {
             if (wanted.isPresent()) {
                 stopError = current.stop(wanted.get().deployment().goal() == Deployment.Goal.STOPPED);
@@ -59,12 +64,16 @@ final class Runner implements AutoCloseable {
         switch (wanted.get().deployment().goal()) {
             case RUNNING -> execution = new Execution(resources, workers, wanted.get(), log);
             case PACKAGED -> {}
-            case PAUSED -> new Attempt(resources, workers, wanted.get()).settle(PipelineState.PAUSED, lastProgress, "");
+            case PAUSED ->
+                new Attempt(resources, workers, wanted.get())
+                        .settle(PipelineState.PAUSED, lastProgress, ApplicationText.EMPTY);
             case STOPPED -> {
                 Attempt last = new Attempt(resources, workers, wanted.get());
-                String lost =
-                        stopError.isEmpty() ? "" : "Its last results may not have been written: " + stopError + ". ";
-                last.settle(PipelineState.STOPPED, lastProgress, (lost + last.cleanUp()).strip());
+                String left = last.cleanUp();
+                ApplicationText error = stopError.isEmpty()
+                        ? ApplicationText.of(left)
+                        : stopError.between("Its last results may not have been written: ", (". " + left).strip());
+                last.settle(PipelineState.STOPPED, lastProgress, error);
             }
         }
     }

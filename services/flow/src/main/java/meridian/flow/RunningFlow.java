@@ -65,7 +65,7 @@ final class RunningFlow implements RunningComponent {
         this.state = new FlowState(node.state());
         this.resources = new Resources(node, config, state, new KeyAccess(node), new NodeAddresses(node, config));
         this.workers = new Workers(node, config);
-        this.statuses = new Statuses(node.cluster(), state, runners);
+        this.statuses = new Statuses(node, state, runners);
         node.services().offer(WorkerPackage.class, workers.installation());
         node.services().offer(Connections.class, state::connections);
         node.services().offer(Pipelines.class, new Rescaler(state, statuses));

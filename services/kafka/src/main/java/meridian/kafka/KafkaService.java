@@ -381,7 +381,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private ComponentStatus summarize(Supervisor.Status process, Broker.Load now) {
         Address listen = config.port().listen();
         if (process.state() == Supervisor.State.FAILED) {
-            return new ComponentStatus(ComponentStatus.State.FAILED, process.error());
+            return new ComponentStatus(
+                    ComponentStatus.State.FAILED, process.error().reveal());
         }
         if (!now.runs()) {
             return used.getCount() > 0

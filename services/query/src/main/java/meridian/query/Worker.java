@@ -142,7 +142,10 @@ final class Worker implements Supervisor.Program, AutoCloseable {
                 exit.reason() == Supervisor.Exit.Reason.HEAP_EXHAUSTED
                                 || exit.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT
                         ? "The query exceeded query.memory, which is " + Formats.bytes(memoryBytes) + "."
-                        : "The worker failed: " + (hasStarted() ? exit.message() : exit.describe()) + ".");
+                        : "The worker failed: "
+                                + (hasStarted()
+                                        ? exit.message()
+                                        : exit.describe().reveal()) + ".");
         return false;
     }
 

@@ -106,7 +106,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
 
     /** Returns an error if the server has exited or does not respond, and otherwise an empty string. */
     String error() {
-        return supervisor.status().error();
+        return supervisor.status().error().reveal();
     }
 
     void accessChanged() {

@@ -2,6 +2,7 @@ package meridian.pipeline;
 
 import java.util.List;
 import java.util.Map;
+import meridian.server.ApplicationText;
 
 /**
  * What a worker reports. A <i>part</i> is a source or a sink, named as in {@code sources.orders}.
@@ -32,7 +33,7 @@ public record Progress(boolean running, Map<String, Map<String, Long>> values, M
     public static final String REJECTED = "rejected ";
 
     /** @param current whether the part still fails */
-    public record PartError(String message, long millis, boolean current) {}
+    public record PartError(ApplicationText message, long millis, boolean current) {}
 
     public boolean isDegraded() {
         return errors.values().stream().anyMatch(PartError::current);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import meridian.base.Bytes;
+import meridian.server.ApplicationText;
 import meridian.server.PipeRpc.Method;
 import org.jspecify.annotations.Nullable;
 
@@ -158,7 +159,7 @@ public final class WorkerApi {
         }
     }
 
-    public record Outcome(Ending ending, String error, Progress progress) {}
+    public record Outcome(Ending ending, ApplicationText error, Progress progress) {}
 
     public enum Ending {
         FINISHED,

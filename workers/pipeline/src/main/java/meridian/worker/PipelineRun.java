@@ -19,6 +19,7 @@ import meridian.pipeline.Pipeline;
 import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Sink;
 import meridian.pipeline.WorkerApi;
+import meridian.server.ApplicationText;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
 import meridian.worker.connect.ConnectorTask;
@@ -94,12 +95,14 @@ final class PipelineRun {
     WorkerApi.Outcome run() {
         try {
             return new WorkerApi.Outcome(
-                    execute() ? WorkerApi.Ending.FINISHED : WorkerApi.Ending.STOPPED, "", monitor.progress());
+                    execute() ? WorkerApi.Ending.FINISHED : WorkerApi.Ending.STOPPED,
+                    ApplicationText.EMPTY,
+                    monitor.progress());
         } catch (Exception e) {
             LOG.error("Attempt {} failed", attempt.number(), e);
             return new WorkerApi.Outcome(
                     PipelineException.isPermanent(e) ? WorkerApi.Ending.FAILED : WorkerApi.Ending.CRASHED,
-                    PipelineException.describe(e),
+                    ApplicationText.of(PipelineException.describe(e)),
                     monitor.progress());
         } finally {
             if (job != null) {

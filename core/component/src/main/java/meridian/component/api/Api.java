@@ -141,6 +141,11 @@ public final class Api {
                 : Optional.ofNullable(resources.get(kind.plural()));
     }
 
+    /** Returns nothing if the component for releases does not run on this node. */
+    public Optional<Releases<?>> releases() {
+        return releases.flatMap(handler -> handler.resource().releases());
+    }
+
     /** Returns why the nodes cannot listen on a port of a resource, given those that it has already. */
     public interface PortCheck {
         Optional<String> problem(ResourceKind.Port wanted, List<ResourceKind.Port> open);
@@ -153,6 +158,11 @@ public final class Api {
     /** Sets the function that returns the name of the application that has a resource. */
     public void findApplicationsWith(Function<String, Optional<String>> byResource) {
         applications = byResource;
+    }
+
+    /** Returns the name of the application that has the resource. */
+    public Optional<String> applicationWith(String resource) {
+        return applications.apply(resource);
     }
 
     Residency residencyOfApplicationWith(String resource) {

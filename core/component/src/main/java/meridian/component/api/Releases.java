@@ -32,6 +32,15 @@ public interface Releases<S> extends Resource<S, ResourceKind.NoStatus> {
      */
     String release(Request request, Change<S> change, List<String> differences, Consumer<String> progress);
 
+    /**
+     * Returns the output that explains a failure of {@link #release}, for a response to a client. It is not part of the
+     * failure's message, which is stored in all regions.
+     *
+     * @param failure that message
+     * @return lines that each begin with a line break; empty if there is no such output
+     */
+    String showOutput(String application, String failure);
+
     @Override
     default Optional<Releases<S>> releases() {
         return Optional.of(this);

@@ -34,6 +34,11 @@ public final class ApplicationApi {
     public static final ApiCall<String, Run[]> RUNS = ApiCall.named(
             "GET applications/{name}/runs", "Returns the last runs of `apply`, the newest first.", Run[].class);
 
+    public static final ApiCall<RunId, String> RUN_OUTPUT = new ApiCall<>(
+            "GET applications/{name}/run-output",
+            "Returns the last output of the process that has made a run of `apply` fail, or an empty text.",
+            RunId.class,
+            String.class);
     public static final ApiCall<Export, File> EXPORT = new ApiCall<>(
             "GET applications/{name}/file",
             "Writes an application's file from the state of the cluster.",
@@ -92,6 +97,10 @@ public final class ApplicationApi {
 
             @JsonPropertyDescription("Keep the resources that hold data. They then belong to no application.")
             boolean keepData) {}
+
+    public record RunId(
+            String name,
+            @JsonPropertyDescription("The id of the run.") String run) {}
 
     public record Export(
             String name,

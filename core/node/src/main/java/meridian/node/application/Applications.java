@@ -130,6 +130,17 @@ public final class Applications implements AutoCloseable {
             request.require(Releases.PERMISSION, Action.READ, name);
             return runs(name);
         });
+        deployers.read(ApplicationApi.RUN_OUTPUT, (request, wanted) -> {
+            request.require(Releases.PERMISSION, Action.READ, wanted.name());
+            Run run = Stream.of(runs(wanted.name()))
+                    .filter(each -> each.id().equals(wanted.run()))
+                    .findFirst()
+                    .orElseThrow(() -> Refusal.notFound("run", wanted.run()));
+            return node.api()
+                    .releases()
+                    .map(releases -> releases.showOutput(wanted.name(), run.activity()))
+                    .orElse("");
+        });
         deployers.read(ApplicationApi.EXPORT, (request, wanted) -> {
             request.require(Releases.PERMISSION, Action.WRITE, wanted.name());
             if (wanted.all() || inventory().find(wanted.name()).isEmpty()) {

@@ -40,10 +40,19 @@ public final class RunFollower {
                 TIMEOUT,
                 screen);
         if (end.state() == ApplicationApi.State.FAILED) {
-            throw new Failure(Text.printableLines(end.activity()));
+            throw new Failure(Text.printableLines(end.activity() + output()));
         }
         end.activity().lines().map(Text::printable).forEach(screen::print);
         return true;
+    }
+
+    /** Returns the output that explains a failed release. The failure is reported even if that cannot be read. */
+    private String output() {
+        try {
+            return ApplicationApi.RUN_OUTPUT.send(cluster, new ApplicationApi.RunId(started.name(), started.run()));
+        } catch (Failure _) {
+            return "";
+        }
     }
 
     /** Prints the steps that have succeeded since the last poll. */

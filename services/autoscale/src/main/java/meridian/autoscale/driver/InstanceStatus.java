@@ -1,6 +1,8 @@
 package meridian.autoscale.driver;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.List;
+import java.util.Optional;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -8,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * An instance of the process driver.
  *
  * @param cpuPercent null unless it was requested and has been measured
- * @param error its last failure, until it has run for a while
+ * @param error its last failure, until it has run for a while. It has nothing of its output, and so may be stored
  * @param release of its application; null for other targets, and until its node has reported it
  */
 public record InstanceStatus(
@@ -37,6 +39,13 @@ public record InstanceStatus(
         public String label() {
             return Kind.written(this);
         }
+    }
+
+    /** Returns the instance that explains a crash loop. */
+    public static Optional<InstanceStatus> firstCrashing(List<InstanceStatus> instances) {
+        return instances.stream()
+                .filter(each -> !each.error.isEmpty() && each.phase != Phase.DRAINING)
+                .findFirst();
     }
 
     public static InstanceStatus withoutProcess(String id, String node, Phase phase) {

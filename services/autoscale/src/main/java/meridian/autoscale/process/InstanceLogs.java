@@ -15,14 +15,21 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.autoscale.ServiceTarget;
+import meridian.autoscale.TargetKind;
+import meridian.autoscale.driver.Condition;
+import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.LineLog;
+import meridian.cluster.ResidencyTable;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import meridian.component.Telemetry;
+import meridian.server.ApplicationText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +40,8 @@ public final class InstanceLogs implements AutoCloseable {
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
     private static final String FILE = "output.log";
     private static final int QUEUED_LINES_MAX = 20_000;
+    private static final int LAST_LINES = 40;
+    private static final int CRASH_LINES = 500;
     private static final int TAIL_BYTES = 256 << 10;
     private static final int RESPONSE_CHARACTERS_MAX = 4 << 20;
 
@@ -127,8 +136,65 @@ public final class InstanceLogs implements AutoCloseable {
                 e -> LOG.warn("Failed to write the log of {}: {}", target, e.getMessage()));
     }
 
-    /** Returns the newest lines of all nodes, by time. Each begins with its time and its instance. */
+    /** Returns the id of the resource whose residency applies to the output of a target. */
+    private String ownerOf(String target) {
+        Optional<String> application = ServiceTarget.isOne(target)
+                ? Optional.of(target.substring(0, target.indexOf('.')))
+                : node.api().applicationWith(TargetKind.KIND.id(target));
+        return application.map(ResidencyTable.APPLICATIONS::concat).orElse(ResidencyTable.WHOLE_CLUSTER);
+    }
+
+    /**
+     * Returns the newest lines of all nodes, by time, for a response to a client. Each begins with its time and its
+     * instance. It is refused outside a strict residency.
+     */
     public List<String> read(Query query) {
+        node.residencies().requireServable(ownerOf(query.target));
+        return collect(query);
+    }
+
+    /** Returns the last lines of an instance or a run under a heading, for a response to a client. */
+    public String showLastOutput(String target, String instance) {
+        String lines = collect(new Query(target, instance, 0, LAST_LINES)).stream()
+                .map(line -> "\n  " + textOf(line).stripLeading())
+                .collect(Collectors.joining());
+        String shown = node.residencies().show(ownerOf(target), ApplicationText.of(lines));
+        return shown.isEmpty()
+                ? ""
+                : "\nThe last output of " + instance + ":" + (shown.startsWith("\n") ? "" : " ") + shown;
+    }
+
+    /**
+     * Adds the last line of the crashing instance to the condition of a crash loop, for a response to a client. The
+     * condition itself has no output, since rollouts store it and controllers log it.
+     */
+    public Condition showCrash(String target, Condition condition, List<InstanceStatus> instances) {
+        Optional<InstanceStatus> crashing = InstanceStatus.firstCrashing(instances);
+        if (condition.state() != Condition.State.CRASH_LOOP || crashing.isEmpty()) {
+            return condition;
+        }
+        // A query for one instance would read the whole log, and statuses are polled.
+        ApplicationText last = ApplicationText.EMPTY;
+        for (String line : collect(new Query(target, "", 0, CRASH_LINES))) {
+            String text = textOf(line);
+            // The node's own lines begin with two hyphens, and those of a stack trace are indented.
+            if (line.contains(" " + crashing.get().id() + " ") && !text.matches("(?s)(-- | {4}).*|")) {
+                last = ApplicationText.of(text);
+            }
+        }
+        String shown = node.residencies().show(ownerOf(target), last);
+        return shown.isEmpty()
+                ? condition
+                : new Condition(condition.state(), condition.reason() + " (last logged: " + shown + ")");
+    }
+
+    /** Removes the time and the instance from a line. */
+    private static String textOf(String line) {
+        String[] parts = line.split(" ", 3);
+        return parts.length < 3 ? "" : parts[2];
+    }
+
+    private List<String> collect(Query query) {
         return limited(
                 reads,
                 () -> newest(

@@ -122,8 +122,7 @@ final class ManagedProcess implements Supervisor.Program {
 
     @Override
     public boolean failed(Supervisor.Exit exit) {
-        String cause = exit.describe();
-        error = cause;
+        error = exit.message();
         restarts.incrementAndGet();
         recentFailures.incrementAndGet();
         enter(Phase.BACK_OFF);

@@ -101,11 +101,10 @@ public final class ProcessDriver implements Driver {
     }
 
     private Optional<Condition> condition(FleetPlan current, List<InstanceStatus> instances) {
-        for (InstanceStatus each : instances) {
-            if (!each.error().isEmpty() && each.phase() != Phase.DRAINING) {
-                return Optional.of(new Condition(
-                        Condition.State.CRASH_LOOP, each.id() + " on " + each.node() + ": " + each.error()));
-            }
+        Optional<InstanceStatus> crashing = InstanceStatus.firstCrashing(instances);
+        if (crashing.isPresent()) {
+            return crashing.map(each ->
+                    new Condition(Condition.State.CRASH_LOOP, each.id() + " on " + each.node() + ": " + each.error()));
         }
         if (!current.canaries().isEmpty()) {
             return Optional.of(new Condition(Condition.State.UPDATING, "one instance tries a new release"));

@@ -103,7 +103,11 @@ public final class SecretCommands {
                         status -> Optional.of(status.reason()).filter(_ -> status.state() == DeployApi.State.DEPLOYING),
                         RunFollower.TIMEOUT,
                         screen);
-                AppCommands.report(application, DeployApi.RELEASES.send(cluster, application)[0], screen);
+                int newest = DeployApi.RELEASES.send(cluster, application)[0].number();
+                AppCommands.report(
+                        application,
+                        DeployApi.RELEASE.send(cluster, new DeployApi.ReleaseNumber(application, newest)),
+                        screen);
             }
         }
     }

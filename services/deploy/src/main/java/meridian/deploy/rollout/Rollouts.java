@@ -10,12 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.autoscale.ScaleApi;
-import meridian.autoscale.ServiceTarget;
 import meridian.autoscale.ServiceTargets;
-import meridian.autoscale.process.InstanceLogs;
 import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
@@ -24,6 +21,7 @@ import meridian.deploy.spec.Job;
 import meridian.deploy.spec.Service;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Deployment;
+import meridian.deploy.state.FailedProcess;
 import meridian.deploy.state.Release;
 import meridian.deploy.state.Rollout;
 import meridian.deploy.state.Run;
@@ -38,7 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int OUTPUT_LINES = 40;
 
     private final NodeContext node;
     private final DeployState state;
@@ -121,8 +118,8 @@ public final class Rollouts {
             case RolloutPlan.Step.StartCommand(String service) -> startCommand(change, deployment, service);
             case RolloutPlan.Step.RollBack(String reason, String service, String process) -> {
                 LOG.warn("Rolling back release {} of {}: {}", deployment.newest(), application, reason);
-                String failure = reason + lastOutput(application, service, process);
-                state.replace(application, deployment, _ -> deployment.with(rollout.fail(failure)));
+                FailedProcess failed = process.isEmpty() ? null : new FailedProcess(service, process);
+                state.replace(application, deployment, _ -> deployment.with(rollout.fail(reason, failed)));
             }
             case RolloutPlan.Step.End(Release.State outcome, String message) -> {
                 state.replace(
@@ -190,21 +187,5 @@ public final class Rollouts {
             }
             return deployment;
         });
-    }
-
-    private String lastOutput(String application, String service, String process) {
-        List<String> lines = process.isEmpty()
-                ? List.of()
-                : targets.agent()
-                        .logs()
-                        .read(new InstanceLogs.Query(
-                                ServiceTarget.nameOf(application, service), process, 0, OUTPUT_LINES));
-        return lines.isEmpty()
-                ? ""
-                : lines.stream()
-                        .map(line -> "\n  "
-                                + line.substring(line.indexOf(process) + process.length())
-                                        .stripLeading())
-                        .collect(Collectors.joining("", "\nThe last output of " + process + ":", ""));
     }
 }

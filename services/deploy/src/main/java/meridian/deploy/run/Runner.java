@@ -1,6 +1,7 @@
 package meridian.deploy.run;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -20,11 +21,14 @@ import meridian.component.NodeContext;
 import meridian.deploy.spec.Program;
 import meridian.deploy.state.DeployState;
 import meridian.deploy.state.Run;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** Claims the runs that are assigned to this node, executes them, and stores their outcomes. One thread calls it. */
 public final class Runner {
     private final NodeContext node;
     private final DeployState state;
+    private final RunCommands commands;
     private final Agent agent;
     private final String self;
     private final Runnable onEnd;
@@ -36,9 +40,10 @@ public final class Runner {
     private record Started(Execution execution, CompletableFuture<Boolean> timedOut) {}
 
     /** @param onEnd is called when a process has ended, and must cause a call of {@link #reconcile} */
-    public Runner(NodeContext node, DeployState state, Agent agent, Runnable onEnd) {
+    public Runner(NodeContext node, DeployState state, RunCommands commands, Agent agent, Runnable onEnd) {
         this.node = node;
         this.state = state;
+        this.commands = commands;
         this.agent = agent;
         this.self = node.cluster().self().node().name();
         this.onEnd = onEnd;
@@ -104,6 +109,14 @@ public final class Runner {
                     found -> found.enter(Run.State.UNREACHABLE, now(), self + " has restarted, or lost its majority"));
             return;
         }
+        List<String> command;
+        try {
+            command = commands.load(key.application, run);
+        } catch (Refusal e) {
+            var _ = change(
+                    key, Run.State.PENDING::equals, found -> found.enter(Run.State.FAILED, now(), Tasks.messageOf(e)));
+            return;
+        }
         ProcessSpec process = state.release(key.application, run.release())
                 .programs()
                 .processes()
@@ -112,11 +125,7 @@ public final class Runner {
         if (process != null
                 && agent.hasRoom(ServiceTarget.nameOf(key.application, key.job), process)
                 && change(key, Run.State.PENDING::equals, found -> found.started(now()))) {
-            start(
-                    key,
-                    run,
-                    process.with(
-                            run.command().isEmpty() ? process.command() : run.command(), Program.originOf(process)));
+            start(key, run, process.with(command.isEmpty() ? process.command() : command, Program.originOf(process)));
         }
     }
 

@@ -34,15 +34,17 @@ public final class Scheduler {
 
     private final NodeContext node;
     private final DeployState state;
+    private final RunCommands commands;
     private final Agent agent;
     private final Duration lease;
 
     /** When this node first saw each unreachable run. The time of day could jump, and so shorten the wait. */
     private final Map<List<?>, Long> unreachable = new ConcurrentHashMap<>();
 
-    public Scheduler(NodeContext node, DeployState state, Agent agent, Duration lease) {
+    public Scheduler(NodeContext node, DeployState state, RunCommands commands, Agent agent, Duration lease) {
         this.node = node;
         this.state = state;
+        this.commands = commands;
         this.agent = agent;
         this.lease = lease;
     }
@@ -116,7 +118,8 @@ public final class Scheduler {
                         .or(() -> plan.job().map(Job::timeoutMillis))
                         .orElse(ONE_OFF_TIMEOUT.toMillis()),
                 lease.toMillis());
-        Run run = Run.pending(Run.Trigger.USER, current.number(), Program.words(command), limits, plan.millis());
+        List<String> stored = commands.store(application, Program.words(command));
+        Run run = Run.pending(Run.Trigger.USER, current.number(), stored, limits, plan.millis());
         return state.changeRuns(application, name, runs -> {
                     Runs next = plan.admit(runs, run);
                     Run added = next.runs().getLast();

@@ -179,7 +179,9 @@ public final class DeployState {
     public Deployment end(
             Table.Txn txn, String application, Deployment deployment, Release.State outcome, String message) {
         JsonRow<Release> row = row(application, deployment.newest());
-        row.get(txn).ifPresent(release -> row.put(txn, release.ended(outcome, message)));
+        Rollout rollout = deployment.rollout();
+        FailedProcess process = rollout == null ? null : rollout.failedProcess();
+        row.get(txn).ifPresent(release -> row.put(txn, release.ended(outcome, message, process)));
         return deployment.ended(outcome);
     }
 
@@ -222,7 +224,8 @@ public final class DeployState {
                                     draft.sections,
                                     programs,
                                     isImmediate ? Release.State.SUCCEEDED : Release.State.DEPLOYING,
-                                    ""));
+                                    "",
+                                    null));
             Rollout rollout = Rollout.at(draft.runsCommands ? Rollout.Stage.COMMANDS : Rollout.Stage.CANARY);
             put(
                     txn,

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.deploy.spec.Programs;
 import meridian.server.config.Kind;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A numbered version of an application. Only its outcome changes.
@@ -15,6 +16,7 @@ import meridian.server.config.Kind;
  * @param cause such as "apply" or "rollback to 3"
  * @param sections the file's services and jobs, as YAML
  * @param message why it has failed, or what a user should know about its success
+ * @param failedProcess null unless one has caused its failure
  */
 public record Release(
         int number,
@@ -25,9 +27,11 @@ public record Release(
         String sections,
         Programs programs,
         State state,
-        String message) {
+        String message,
+        @Nullable FailedProcess failedProcess) {
     /** Precedes the first release. */
-    public static final Release NONE = new Release(0, 0, "", "", List.of(), "{}", Programs.NONE, State.SUCCEEDED, "");
+    public static final Release NONE =
+            new Release(0, 0, "", "", List.of(), "{}", Programs.NONE, State.SUCCEEDED, "", null);
 
     public enum State {
         DEPLOYING,
@@ -48,7 +52,7 @@ public record Release(
                 .collect(Collectors.toSet());
     }
 
-    public Release ended(State outcome, String text) {
-        return new Release(number, millis, author, cause, differences, sections, programs, outcome, text);
+    public Release ended(State outcome, String text, @Nullable FailedProcess process) {
+        return new Release(number, millis, author, cause, differences, sections, programs, outcome, text, process);
     }
 }

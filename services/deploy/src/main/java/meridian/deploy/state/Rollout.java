@@ -2,6 +2,7 @@ package meridian.deploy.state;
 
 import java.util.List;
 import meridian.server.config.YamlTree;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far the newest release has come.
@@ -10,8 +11,15 @@ import meridian.server.config.YamlTree;
  * @param skipped the regions that had no live node, and were not waited for
  * @param failure why it is being rolled back
  * @param activity what it is waiting for, for people
+ * @param failedProcess null unless one has caused the failure
  */
-public record Rollout(Stage stage, List<String> updated, List<String> skipped, String failure, String activity) {
+public record Rollout(
+        Stage stage,
+        List<String> updated,
+        List<String> skipped,
+        String failure,
+        String activity,
+        @Nullable FailedProcess failedProcess) {
     public enum Stage {
         /** The release commands run, one after the other. */
         COMMANDS,
@@ -26,26 +34,30 @@ public record Rollout(Stage stage, List<String> updated, List<String> skipped, S
     }
 
     public static Rollout at(Stage first) {
-        return new Rollout(first, List.of(), List.of(), "", "");
+        return new Rollout(first, List.of(), List.of(), "", "", null);
     }
 
     public Rollout enter(Stage next) {
-        return new Rollout(next, updated, skipped, failure, activity);
+        return new Rollout(next, updated, skipped, failure, activity, failedProcess);
     }
 
     public Rollout update(String region) {
-        return new Rollout(Stage.REGIONS, YamlTree.append(updated, region), skipped, failure, activity);
+        return new Rollout(Stage.REGIONS, YamlTree.append(updated, region), skipped, failure, activity, failedProcess);
     }
 
     public Rollout skip(String region) {
-        return new Rollout(stage, updated, YamlTree.append(skipped, region), failure, activity);
+        return new Rollout(stage, updated, YamlTree.append(skipped, region), failure, activity, failedProcess);
     }
 
     public Rollout fail(String reason) {
-        return new Rollout(Stage.ROLLBACK, updated, skipped, reason, activity);
+        return fail(reason, null);
+    }
+
+    public Rollout fail(String reason, @Nullable FailedProcess process) {
+        return new Rollout(Stage.ROLLBACK, updated, skipped, reason, activity, process);
     }
 
     public Rollout doing(String next) {
-        return new Rollout(stage, updated, skipped, failure, next);
+        return new Rollout(stage, updated, skipped, failure, next, failedProcess);
     }
 }

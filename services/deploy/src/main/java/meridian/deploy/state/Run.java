@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number counts the runs of its job or service
  * @param release whose process it runs
- * @param command empty for that of the job
+ * @param command empty for that of the job. That of a user may only refer to it: see {@code RunCommands}
  * @param dueMillis its time in the schedule, or that of the request. Its repetitions have the same
  * @param attempt from 1
  * @param node empty until one is chosen

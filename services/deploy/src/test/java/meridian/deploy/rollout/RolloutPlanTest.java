@@ -47,7 +47,7 @@ class RolloutPlanTest {
         Map<String, Object> sections =
                 new YamlTree("services: {web: {command: [v" + number + "], before: [migrate]}}").content();
         Programs programs = Programs.parse("shop", sections, REGIONS).numbered(number, Programs.NONE, _ -> false);
-        return new Release(number, 0, "", "", List.of(), "", programs, Release.State.DEPLOYING, "");
+        return new Release(number, 0, "", "", List.of(), "", programs, Release.State.DEPLOYING, "", null);
     }
 
     private static final ReleaseChange CHANGE = new ReleaseChange("shop", release(1), release(2));

@@ -1,5 +1,6 @@
 package meridian.files.chunk;
 
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.cluster.ResidencyTable;
@@ -28,10 +29,17 @@ public record BlobOwner(String resource, String home) {
         return switch (path.length < 3 ? "" : path[0] + "/") {
             case Buckets.SYSTEM_BUILDS, Buckets.SYSTEM_SECRETS, Buckets.SYSTEM_TELEMETRY ->
                 ResidencyTable.APPLICATIONS + path[1];
+            case Buckets.SYSTEM_TEXTS -> textOwner(path[1], path[2]).orElse(BUCKETS + name.bucket());
             case "flow/" -> "pipelines/" + path[1];
             case "postgres/" -> "databases/" + DATABASE_SUFFIX.matcher(path[1]).replaceFirst("");
             default -> BUCKETS + name.bucket();
         };
+    }
+
+    /** Root can write any key, so the kind may be none that has objects. */
+    private static Optional<String> textOwner(String kind, String rest) {
+        String id = kind + "/" + rest.split("/", 2)[0];
+        return mayOwn(id) ? Optional.of(id) : Optional.empty();
     }
 
     /** Returns whether {@link #resourceOf} can return this id. */

@@ -38,7 +38,7 @@ final class StatusText {
                         ? status.reason()
                         : status.parts().stream()
                                 .flatMap(part -> Stream.ofNullable(part.error())
-                                        .filter(Progress.PartError::current)
+                                        .filter(FlowApi.PartError::current)
                                         .map(error -> part.id() + ": " + error.message()))
                                 .collect(Collectors.joining("; ")));
     }

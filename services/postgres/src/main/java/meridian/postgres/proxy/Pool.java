@@ -234,7 +234,7 @@ final class Pool implements Supervisor.Program, Handshake.Acceptor, AutoCloseabl
 
     Backends.Backend backend() {
         if (!listening) {
-            String error = supervisor.status().error();
+            String error = supervisor.status().error().reveal();
             throw new PostgresException(
                     error.isEmpty() ? "PgBouncer is starting" : "PgBouncer is not running: " + error);
         }

@@ -123,8 +123,11 @@ public final class Server implements Supervisor.Program {
     /** Not restarted here: it might have been promoted. */
     @Override
     public boolean failed(Supervisor.Exit cause) {
-        exit.complete(
-                fatal.isEmpty() || cause.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT ? cause.describe() : fatal);
+        // Once it has accepted connections, its last line may quote a client's statement.
+        String ending = has(Event.ACCEPTS_CONNECTIONS)
+                ? cause.message()
+                : cause.describe().reveal();
+        exit.complete(fatal.isEmpty() || cause.reason() == Supervisor.Exit.Reason.MEMORY_LIMIT ? ending : fatal);
         process.cancel(false);
         return false;
     }

@@ -108,7 +108,9 @@ public final class WorkerProcess implements AutoCloseable {
                             : new Refusal(
                                     Refusal.Code.UNAVAILABLE,
                                     "The telemetry worker failed: "
-                                            + (ready.isDone() ? exit.message() : exit.describe()) + "."));
+                                            + (ready.isDone()
+                                                    ? exit.message()
+                                                    : exit.describe().reveal()) + "."));
             return false;
         }
 

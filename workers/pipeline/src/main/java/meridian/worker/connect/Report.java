@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import meridian.base.Machine;
 import meridian.pipeline.Progress;
+import meridian.server.ApplicationText;
 
 /** The values and the last errors of the connectors in one process or task. */
 public final class Report {
@@ -20,7 +21,10 @@ public final class Report {
     }
 
     void failed(String part, String error) {
-        errors.put(part, new Progress.PartError(error, Machine.clock().unixMillis(), true));
+        errors.put(
+                part,
+                new Progress.PartError(
+                        ApplicationText.of(error), Machine.clock().unixMillis(), true));
     }
 
     void recovered(String part) {
