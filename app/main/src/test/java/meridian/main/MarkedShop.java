@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ import meridian.testkit.FreePorts;
 final class MarkedShop implements AutoCloseable {
     static final int US = 3;
     static final String RESTRICTED = "home: west\nresidency: [west, north, south]\n";
+    static final String STRICT = RESTRICTED + "residency-strict: true\n";
     static final String UNRESTRICTED = "home: us\n";
     static final Duration TIMEOUT = Duration.ofMinutes(6);
 
@@ -79,6 +81,30 @@ final class MarkedShop implements AutoCloseable {
                 - {match: {path: /*}, service: pages, cache: {ttl: 1h}}
             """;
 
+    /** Only what the failures need, since each {@code apply} of a pipeline starts a worker. */
+    private static final String SMALL_FILE = """
+            name: shop
+            survive: region
+            topics:
+              mail:
+              sums:
+            services:
+              web:
+                build: site
+                command: [python3, -m, http.server, --bind, $(HOST), $(PORT)]
+                watch: 0s
+                route: /web
+            gateway:
+              listeners:
+                main: {address: '127.0.0.1:GATEWAY'}
+              services:
+                pages: {discover: {by: registry, name: shop-web}}
+              routes:
+                - {match: {path: /*}, service: pages}
+            """;
+
+    private static final String CRASHING = "  broken: {build: broken, command: 'rev crash; exit 7'}";
+
     enum Marker {
         KEY,
         VALUE,
@@ -98,7 +124,16 @@ final class MarkedShop implements AutoCloseable {
         DEAD_LETTER,
         PAGE,
         LOG,
-        SPAN;
+        SPAN,
+        CRASH_OUTPUT,
+        RELEASE_COMMAND_OUTPUT,
+        JOB_OUTPUT,
+        RUN_ARGUMENT,
+        PIPELINE_ERROR,
+        REQUEST_PATH;
+
+        /** The markers of {@link MarkedShop#write}. The others are those of failures and of traced requests. */
+        static final Set<Marker> CONTENT = EnumSet.range(KEY, SPAN);
 
         /** It is random, so that a compressor has to copy it. */
         String text() {
@@ -119,6 +154,11 @@ final class MarkedShop implements AutoCloseable {
     private final int gateway = FreePorts.take(4);
 
     MarkedShop(Path folder) {
+        this(folder, "{}");
+    }
+
+    /** @param settings further ones for all nodes */
+    MarkedShop(Path folder, String settings) {
         this.folder = folder;
         disk.createFolders(folder.resolve("west"));
         cluster = TestCluster.inRegions("west", "north", "south", "us")
@@ -137,6 +177,7 @@ final class MarkedShop implements AutoCloseable {
                 backup: {every: 0s, to: {url: '%s'}, regions: {west: {url: '%s'}}}
                 """.formatted(
                                 WORKERS, file("key", "5a".repeat(32)), folder.resolve("main"), folder.resolve("west")))
+                .settings(settings)
                 .start();
         commands = new ClusterCommands(cluster);
         file("site/line", Marker.LOG.reversed() + "\n");
@@ -160,10 +201,14 @@ final class MarkedShop implements AutoCloseable {
 
     /** The residency is stored before the secret and the build are, as the guide advises. */
     void create(String placement) {
+        prepare(placement);
+        apply(placement);
+    }
+
+    void prepare(String placement) {
         inUs("", "apply " + file("app.yaml", placement + "name: shop"));
         inUs("", "kv put gateway", "cache: {disk: 64MiB, memory: 16MiB, buffers: 16MiB}");
         inUs("a secret", "secret set KEY --app shop");
-        apply(placement);
     }
 
     void apply(String placement) {
@@ -240,6 +285,85 @@ final class MarkedShop implements AutoCloseable {
                 () -> inUs("", "query", "SELECT body FROM logs").contains(Marker.LOG.text()));
     }
 
+    /** Lets two releases, a job and a command fail through the node in us, and checks that each shows its output. */
+    void failPrograms(String placement) {
+        file("broken/crash", Marker.CRASH_OUTPUT.reversed() + "\n");
+        file("broken/before", Marker.RELEASE_COMMAND_OUTPUT.reversed() + "\n");
+        file("broken/job", Marker.JOB_OUTPUT.reversed() + "\n");
+        assertThat(commands.fails("apply " + fileWith(placement, CRASHING) + throughUs()))
+                .contains("has failed, and was rolled back", Marker.CRASH_OUTPUT.text());
+        String migrating = "  broken: {build: broken, command: [sleep, 600], before: 'rev before; exit 7'}";
+        assertThat(commands.fails("apply " + fileWith(placement, migrating) + throughUs()))
+                .contains("the release command of broken", Marker.RELEASE_COMMAND_OUTPUT.text());
+
+        inUs("", "apply " + fileWith(placement, "jobs: {report: {build: broken, command: 'rev job; exit 7'}}"));
+        assertThat(commands.run("app run shop report" + throughUs())).contains(Marker.JOB_OUTPUT.text());
+        assertThat(inUs("", "app run shop web -- echo " + Marker.RUN_ARGUMENT.text()))
+                .contains(Marker.RUN_ARGUMENT.text());
+        assertThat(commands.exitCode("app run shop web" + throughUs() + " -- " + Marker.RUN_ARGUMENT.text()))
+                .isNotZero();
+    }
+
+    void applySmall(String placement) {
+        inUs("", "apply " + fileWith(placement, ""));
+    }
+
+    /** Returns the small file with further lines after its service. */
+    private Path fileWith(String placement, String lines) {
+        String text = SMALL_FILE.replace("GATEWAY", Integer.toString(gateway));
+        return file("app.yaml", placement + text.replace("\ngateway:", "\n" + lines + "\ngateway:"));
+    }
+
+    private String throughUs() {
+        return " --endpoints 127.0.0.1:" + cluster.port(US, "client");
+    }
+
+    /**
+     * Runs a pipeline whose error quotes a message. The error is in a table function, where Flink cannot skip a row.
+     */
+    void failPipeline() {
+        inUs("{\"id\": \"%s\"}\n".formatted(Marker.PIPELINE_ERROR.reversed()), "kafka topic produce mail");
+        inUs("", "flow run --no-wait " + file("numbers.yaml", """
+                name: numbers
+                sources: {mail: {topic: mail, columns: {id: string}}}
+                steps: {parsed: 'SELECT n FROM mail, UNNEST(ARRAY[CAST(REVERSE(id) AS INT)]) AS t(n)'}
+                sinks: {result: {from: parsed, topic: sums}}
+                """));
+        Await.await(
+                "the pipeline's error",
+                () -> commands.done("flow show numbers"),
+                text -> text.matches("(?s).*last error[^\n]*" + Marker.PIPELINE_ERROR.text() + ".*"));
+    }
+
+    /** Sends a request that is part of a sampled trace to a gateway in an allowed region. */
+    void sendTracedRequest() {
+        String parent = "00-" + "12".repeat(16) + "-" + "34".repeat(8) + "-01";
+        Await.until("the service's page", () -> Http.get(gateway, "/page.txt").statusCode() == 200);
+        assertThat(Http.get(gateway, "/" + Marker.REQUEST_PATH.text(), "traceparent", parent)
+                        .statusCode())
+                .isEqualTo(404);
+    }
+
+    /** With a strict residency the node in us shows nothing of the failures, and the others still do. */
+    void assertUsHidesFailures() {
+        String release = "app release shop "
+                + commands.done("app releases shop").replaceFirst("(?s).*\n(\\d+) [^\n]*release command.*", "$1");
+        for (String line : List.of(
+                "apply " + fileWith(STRICT, CRASHING),
+                "app logs shop",
+                "scale logs shop.web",
+                release,
+                "app run shop report",
+                "flow show numbers",
+                "flow logs numbers")) {
+            String output = commands.run(line + throughUs());
+            assertThat(output).as(line).contains("is strict");
+            assertThat(markersIn(output)).as(line).isEmpty();
+        }
+        assertThat(commands.done(release)).contains(Marker.RELEASE_COMMAND_OUTPUT.text());
+        assertThat(commands.done("flow show numbers")).contains(Marker.PIPELINE_ERROR.text());
+    }
+
     void assertExportsAreRefused() {
         commands.done("kafka topic create public");
         Path pipeline = file(
@@ -272,7 +396,10 @@ final class MarkedShop implements AutoCloseable {
     }
 
     private static Stream<Marker> markersIn(byte[] content) {
-        String text = new String(content, StandardCharsets.ISO_8859_1);
+        return markersIn(new String(content, StandardCharsets.ISO_8859_1));
+    }
+
+    static Stream<Marker> markersIn(String text) {
         return Stream.of(Marker.values()).filter(marker -> text.contains(marker.text()));
     }
 
