@@ -317,6 +317,11 @@ public final class Node implements AutoCloseable {
         return contextOf("node");
     }
 
+    /** Returns nothing unless the component with this name has started. */
+    public Optional<RunningComponent> component(String name) {
+        return Optional.ofNullable(running.get(name));
+    }
+
     private void startComponents(boolean beforeStore) throws InterruptedException {
         for (ConfiguredComponent<?> each : config.components()) {
             if (each.component().startsBeforeStore() == beforeStore) {

@@ -15,6 +15,12 @@ class GreetingContractTest extends ComponentContract {
         return new GreetingComponent();
     }
 
+    /** The greetings are in the system state, and so belong to the whole cluster. */
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.empty();
+    }
+
     @Override
     protected List<String> grants() {
         return List.of("readwrite authenticated --on greeting");

@@ -16,6 +16,11 @@ class CacheContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("applications/shop", "", "cache: {persistence: always}"));
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("readwrite key --prefix --on cache", "readwrite authenticated --on cache");
     }

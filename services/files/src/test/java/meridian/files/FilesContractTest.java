@@ -25,6 +25,11 @@ class FilesContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("buckets/box", "buckets: {box: {}}"));
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("readwrite box/ --prefix --on files");
     }

@@ -50,6 +50,29 @@ class FlowContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("pipelines/copy", """
+                spaces: {copies: {}}
+                pipelines:
+                  copy:
+                    checkpoint: 1s
+                    sources: {web: {webhook: {}, columns: {k: string, v: string}}}
+                    sinks: {copy: {from: web, keys: {space: copies, prefix: copy/}, key: k}}
+                """));
+    }
+
+    @Override
+    protected void prepareRestricted() {
+        new Pipelines(cluster()).awaitStatus("copy", "is running");
+    }
+
+    @Override
+    protected void writeRestricted(int node, String value) {
+        super.writeRestricted(node, value);
+        commands().until("kv get --space copies --prefix copy/", value.substring(0, 100));
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("write copy --on flow");
     }

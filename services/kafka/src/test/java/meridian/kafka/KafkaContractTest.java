@@ -51,6 +51,16 @@ class KafkaContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("topics/contract", "topics: {contract: {}}"));
+    }
+
+    @Override
+    protected boolean refusesOutsideStrictResidency() {
+        return false;
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("readwrite contract --on topic");
     }

@@ -20,6 +20,12 @@ class MessagingContractTest extends ComponentContract {
         return new MessagingComponent();
     }
 
+    /** Subjects store nothing. */
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.empty();
+    }
+
     @Override
     protected List<String> grants() {
         return List.of("readwrite authenticated --on subject");

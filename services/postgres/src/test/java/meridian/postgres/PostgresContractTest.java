@@ -27,6 +27,10 @@ class PostgresContractTest extends ComponentContract {
     protected void prepare(ClusterCommands commands) {
         Databases.assumeInstalled();
         commands.done("sql create shop");
+        createTable();
+    }
+
+    private void createTable() {
         Databases.query(
                 cluster().port(0, "postgres"),
                 "shop",
@@ -60,6 +64,16 @@ class PostgresContractTest extends ComponentContract {
                 }
             }
         };
+    }
+
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("databases/shop", "databases: {shop: {}}"));
+    }
+
+    @Override
+    protected void prepareRestricted() {
+        createTable();
     }
 
     @Override

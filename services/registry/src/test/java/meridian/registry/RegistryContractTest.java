@@ -15,6 +15,12 @@ class RegistryContractTest extends ComponentContract {
         return new RegistryComponent();
     }
 
+    /** Its keys belong to the whole cluster. */
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.empty();
+    }
+
     @Override
     protected List<String> grants() {
         return List.of("readwrite authenticated --on registry-key");

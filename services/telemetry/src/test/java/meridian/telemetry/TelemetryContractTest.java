@@ -71,6 +71,23 @@ class TelemetryContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("applications/shop", ""));
+    }
+
+    /** The search makes a node keep a local copy, which it has to report. */
+    @Override
+    protected void writeRestricted(int node, String value) {
+        String response = Observed.post(port(node), "logs", Observed.log(value), "meridian-application: shop");
+        Refusal.unless(response.startsWith("200"), response);
+        await(0L, () -> status(0).details().path("waitingBytes").asLong());
+        await(
+                "the record",
+                () -> Observed.call(cluster(), node, "", TelemetryApi.LOGS, Map.of("name", "shop")),
+                found -> found.length > 0);
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("readwrite default --on telemetry");
     }

@@ -53,6 +53,12 @@ class ZooKeeperContractTest extends ComponentContract {
         };
     }
 
+    /** Its nodes belong to the whole cluster. */
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.empty();
+    }
+
     @Override
     protected List<String> grants() {
         return List.of("readwrite / --prefix --on znode");

@@ -35,6 +35,7 @@ import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.component.Component;
 import meridian.component.NodeContext;
+import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
 import meridian.node.FolderLock;
 import meridian.raft.UnstartedMember;
@@ -180,6 +181,11 @@ public final class TestCluster implements AutoCloseable {
     /** A running node's store, and what its components provide. */
     public NodeContext node(int node) {
         return running(node).node().context();
+    }
+
+    /** A component of a running node, by its name. */
+    public RunningComponent component(int node, String name) {
+        return running(node).node().component(name).orElseThrow();
     }
 
     public List<Integer> runningNodes() {

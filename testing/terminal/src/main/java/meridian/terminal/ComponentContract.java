@@ -22,10 +22,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.backup.BackupComponent;
 import meridian.base.Machine;
+import meridian.cluster.ResidencyTable;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.FaultTolerance;
 import meridian.component.Impact;
+import meridian.component.api.ResourceKind;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
 import org.assertj.core.api.Assertions;
@@ -82,6 +84,45 @@ public abstract class ComponentContract {
 
     /** The beginning of a request that announces the largest size that the protocol allows. */
     protected abstract byte[] oversizedRequest();
+
+    /**
+     * Says how an application with a residency gets what clients write into.
+     *
+     * @param id of the resource that has the written values, such as {@code topics/orders}
+     * @param sections of the file of the application "shop"
+     * @param settings further ones for the nodes, in YAML
+     */
+    public record Restricted(String id, String sections, String settings) {
+        public Restricted(String id, String sections) {
+            this(id, sections, "{}");
+        }
+    }
+
+    /**
+     * Returns nothing only if clients store nothing of their own in it, or if {@code docs/reference/residency.md} says
+     * that its content belongs to the whole cluster.
+     */
+    protected abstract Optional<Restricted> restricted();
+
+    /** Makes the {@link #restricted} resource ready for writes, once the application has been applied. */
+    protected void prepareRestricted() {}
+
+    /** Writes a value into the {@link #restricted} resource, and throws if that fails. */
+    protected void writeRestricted(int node, String value) {
+        try (Client client = connect(port(node), Optional.empty())) {
+            client.write("shop:key", value);
+        }
+    }
+
+    /** The name of the component that stores what its clients write. */
+    protected String storingComponent() {
+        return component().name();
+    }
+
+    /** Whether a node can refuse the clients of a resource. It cannot if they connect to the replicas themselves. */
+    protected boolean refusesOutsideStrictResidency() {
+        return true;
+    }
 
     /** Creates what a client needs, such as a topic. */
     protected void prepare(ClusterCommands commands) {}
@@ -177,10 +218,13 @@ public abstract class ComponentContract {
     }
 
     private ClusterBuilder nodes(int count) {
+        return withComponents(TestCluster.ofSize(count));
+    }
+
+    private ClusterBuilder withComponents(ClusterBuilder nodes) {
         boolean isRequired =
                 ClusterCommands.REQUIRED.stream().anyMatch(component().getClass()::isInstance);
-        return TestCluster.ofSize(count)
-                .with(ClusterCommands.REQUIRED)
+        return nodes.with(ClusterCommands.REQUIRED)
                 .with(dependencies())
                 .with(isRequired ? List.of() : List.of(component()))
                 .settings(settings());
@@ -335,6 +379,69 @@ public abstract class ComponentContract {
         } catch (IOException _) {
             // The server has closed the connection.
         }
+    }
+
+    /** It has a cluster of its own, with one node in each of two regions. */
+    @Test
+    @Tag("long")
+    protected void restricted_content_is_reported_and_stays_in_its_region() {
+        Optional<Restricted> restricted = restricted();
+        if (restricted.isEmpty()) {
+            assertThat(component().resources())
+                    .as("the kinds of a component whose contract has no restricted resource")
+                    .noneMatch(ResourceKind::hasResidency);
+            return;
+        }
+        TestCluster shared = cluster();
+        try (TestCluster regions = withComponents(TestCluster.inRegions("eu", "us"))
+                .settings(restricted.get().settings())
+                .start()) {
+            cluster = regions;
+            assertStaysInItsRegion(restricted.get());
+        } finally {
+            cluster = shared;
+        }
+    }
+
+    private void assertStaysInItsRegion(Restricted restricted) {
+        int eu = 0;
+        int us = 1;
+        String marker = "q7zk3vx9w2jh";
+        String value = marker.repeat(VALUE_BYTES / marker.length());
+        String application = "name: shop\nsurvive: none\nresidency: [eu]\n" + restricted.sections();
+        apply(application);
+
+        prepareRestricted();
+        writeRestricted(us, value);
+        commands().done("region residency --wait 240");
+
+        await("it to report what it stores", () -> storedResources(eu), ids -> ids.contains(restricted.id()));
+        assertThat(storedResources(us)).doesNotContain(restricted.id());
+        if (refusesOutsideStrictResidency()) {
+            apply(application + "\nresidency-strict: true");
+            assertThat(errorOfRestrictedWrite(us, value)).contains("is strict");
+            writeRestricted(eu, value);
+        }
+        // Stopping flushes what is only in memory.
+        cluster().stop();
+        assertThat(contains(cluster().dataFolder(us), marker))
+                .as("the node in the other region has the value")
+                .isFalse();
+    }
+
+    private void apply(String application) {
+        commands().pipe(application, "apply", "-");
+    }
+
+    private String errorOfRestrictedWrite(int node, String value) {
+        return Objects.toString(Assertions.catchThrowable(() -> writeRestricted(node, value)), "");
+    }
+
+    private List<String> storedResources(int node) {
+        ResidencyTable table = cluster().node(node).residencies().table();
+        return cluster().component(node, storingComponent()).storedResources().stream()
+                .map(table::ownerOf)
+                .toList();
     }
 
     @Test

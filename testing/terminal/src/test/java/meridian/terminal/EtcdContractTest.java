@@ -28,6 +28,21 @@ class EtcdContractTest extends ComponentContract {
     }
 
     @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.of(new Restricted("spaces/orders", "spaces: {orders: {}}"));
+    }
+
+    @Override
+    protected void writeRestricted(int node, String value) {
+        commands().done("kv put --space orders key " + value + " --endpoints 127.0.0.1:" + port(node));
+    }
+
+    @Override
+    protected String storingComponent() {
+        return "spaces";
+    }
+
+    @Override
     protected List<String> grants() {
         return List.of("readwrite authenticated");
     }

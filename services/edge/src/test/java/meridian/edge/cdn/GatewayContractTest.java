@@ -74,6 +74,12 @@ class GatewayContractTest extends ComponentContract {
                 _ -> new GatewayNodes(cluster()).client(node).port());
     }
 
+    /** Clients store nothing of their own in it. {@code ResidencyMarkersTest} checks its copies of their pages. */
+    @Override
+    protected Optional<Restricted> restricted() {
+        return Optional.empty();
+    }
+
     @Override
     protected List<String> grants() {
         return List.of();
