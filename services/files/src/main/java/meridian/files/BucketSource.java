@@ -17,6 +17,8 @@ import meridian.files.meta.BucketImport;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectStore;
 import meridian.s3.ObjectName;
+import meridian.server.Refusal;
+import meridian.server.Tasks;
 
 /** Buckets in backups. */
 record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadata, BucketResidency residency)
@@ -42,10 +44,20 @@ record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadat
                     .forEach((name, prefixes) -> {
                         Item item = items.begin(name);
                         objects.meta().catchUp();
-                        long versions = new BucketExport(objects, item).write(bucket, prefixes);
+                        long versions = export(bucket, prefixes, item);
                         item.finish(Formats.count(
                                 versions, bucket.setting(Bucket.VERSIONING).isPresent() ? "version" : "object"));
                     });
+        }
+    }
+
+    private long export(Bucket bucket, List<String> prefixes, Item item) {
+        try {
+            return new BucketExport(objects, item).write(bucket, prefixes);
+        } catch (BucketExport.MissingBody e) {
+            boolean isRestricted =
+                    node.residencies().of(BlobOwner.BUCKETS + bucket.name()).restricts();
+            throw new Refusal(isRestricted ? Tasks.messageOf(e) : "The body of " + e.name() + " is missing.");
         }
     }
 

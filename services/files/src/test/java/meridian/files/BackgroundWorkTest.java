@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.base.LruMap;
 import meridian.base.Machine;
 import meridian.component.BackupSource;
 import meridian.files.FilesFixture.Machinery;
@@ -231,6 +233,18 @@ class BackgroundWorkTest extends WithFiles {
                 .hasSizeLessThan(1600)
                 .filteredOn(record -> record.length == CHUNKED)
                 .hasSize(1);
+    }
+
+    @Test
+    void the_error_for_a_missing_body_lacks_the_key_of_its_object() {
+        put(7, 8, INLINE);
+        files.objects().meta().update(txn -> txn.delete(KeyRange.prefix(Bytes.utf8("o/box/m/"))));
+        // It remembers no run, since a real backup does not remember one that has failed.
+        Incremental backup = new Incremental(Collections.newSetFromMap(new LruMap<>(0)), new ArrayList<>());
+        BucketExport export = new BucketExport(files.objects(), backup);
+
+        assertThatThrownBy(() -> export.write(files.objects().buckets().get("box"), List.of("")))
+                .hasMessage("The body of an object in bucket \"box\" is missing.");
     }
 
     @Test

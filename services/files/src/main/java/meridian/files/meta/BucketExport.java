@@ -23,7 +23,6 @@ import meridian.base.SplitMix;
 import meridian.component.BackupSource;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
-import meridian.server.Refusal;
 import meridian.server.streaming.Buffers;
 import meridian.server.streaming.PieceInput;
 import meridian.store.KeyValue;
@@ -73,6 +72,20 @@ public final class BucketExport {
     public BucketExport(ObjectStore objects, BackupSource.Records out) {
         this.objects = objects;
         this.out = out;
+    }
+
+    /** Its message lacks the object's key, since all nodes store the error of a backup, and the bucket may have a residency. */
+    public static final class MissingBody extends RuntimeException {
+        private final transient ObjectName name;
+
+        MissingBody(ObjectName name) {
+            super("The body of an object in bucket \"" + name.bucket() + "\" is missing.");
+            this.name = name;
+        }
+
+        public ObjectName name() {
+            return name;
+        }
     }
 
     /** A version was deleted after it was listed. */
@@ -158,7 +171,9 @@ public final class BucketExport {
     private void writeKey(Entry listed, Bucket bucket, BackupSource.Records section) {
         Optional<Entry> newest = Optional.of(listed);
         for (int attempt = 1; newest.isPresent() && !writeRun(List.of(newest.get()), section); attempt++) {
-            Refusal.unless(attempt < ATTEMPTS_MAX, "The body of " + listed.name + " is missing.");
+            if (attempt == ATTEMPTS_MAX) {
+                throw new MissingBody(listed.name);
+            }
             objects.meta().catchUp();
             newest = objects.find(listed.name, "").map(version -> new Entry(listed.name, version, true));
         }
