@@ -1,23 +1,32 @@
 package meridian.deploy;
 
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.access.Access;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Caller;
 import meridian.autoscale.process.Agent;
+import meridian.autoscale.spec.ProcessSpec;
+import meridian.base.Hashes;
 import meridian.cluster.JsonRow;
 import meridian.component.NodeContext;
 import meridian.component.SingleSignOn;
 import meridian.component.api.Request;
+import meridian.deploy.spec.Program;
+import meridian.deploy.spec.Programs;
 import meridian.deploy.state.Deployment;
 import meridian.node.application.ApplicationFile;
+import meridian.server.Json;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * with that token may have passed them on.
  *
  * <p>The leader first retires them, so that new processes get new ones. It then restarts the services by a release, and
- * revokes the retired tokens when that has ended.
+ * revokes the retired tokens when that has ended. That release runs the same code, which may pass the new tokens on too.
+ * So all this is repeated whenever a part of that code has been replaced.
  */
 final class Credentials {
     private static final String PREFIX = "credentials/";
@@ -37,14 +47,25 @@ final class Credentials {
 
     /**
      * @param deployTokens the expiry of each token that has changed or run the application's code, by its id
+     * @param suspects the fingerprints of the services and jobs that ran at the last revocation, and still do
      * @param retirement null unless tokens are being replaced
      */
-    record Row(Map<String, Long> deployTokens, @Nullable Retirement retirement) {
-        static final Row NONE = new Row(Map.of(), null);
+    record Row(
+            Map<String, Long> deployTokens,
+            Set<String> suspects,
+            @Nullable Retirement retirement) {
+        static final Row NONE = new Row(Map.of(), Set.of(), null);
+
+        Row with(@Nullable Retirement next) {
+            return new Row(deployTokens, suspects, next);
+        }
     }
 
-    /** @param restarted whether the release that replaces the instances has begun */
-    record Retirement(Set<String> tokens, long deadlineMillis, boolean restarted) {}
+    /**
+     * @param restarted whether the release that replaces the instances has begun
+     * @param ofRevocation whether a revocation has caused it, so that all current code is suspect
+     */
+    record Retirement(Set<String> tokens, long deadlineMillis, boolean restarted, boolean ofRevocation) {}
 
     Credentials(NodeContext node) {
         this.node = node;
@@ -76,7 +97,7 @@ final class Credentials {
             Map<String, Long> tokens = new TreeMap<>(before.deployTokens);
             tokens.values().removeIf(this::hasExpired);
             tokens.put(id, expiresMillis);
-            row(application).put(txn, new Row(tokens, before.retirement));
+            row(application).put(txn, new Row(tokens, before.suspects, before.retirement));
         });
     }
 
@@ -92,42 +113,85 @@ final class Credentials {
     /**
      * Takes the next step on the leader, and returns whether more will follow.
      *
+     * @param current returns the services and jobs of the current release
      * @param restart begins a release that replaces all instances, and returns false if it has to be tried again
      */
-    boolean advance(String application, Deployment deployment, BooleanSupplier restart) {
+    boolean advance(String application, Deployment deployment, Supplier<Programs> current, BooleanSupplier restart) {
         Row seen = row(application).get().orElse(Row.NONE);
-        Access access = node.access().state();
         Map<String, Long> valid = new TreeMap<>(seen.deployTokens);
-        valid.entrySet().removeIf(each -> access.token(each.getKey()).isEmpty() && !hasExpired(each.getValue()));
-        Retirement retirement = seen.retirement;
-        if (valid.size() < seen.deployTokens.size()) {
-            long deadline = retirement == null ? now() + RESTART_TIMEOUT.toMillis() : retirement.deadlineMillis;
-            replace(
-                    application,
-                    seen,
-                    new Row(valid, new Retirement(tokensOfProcesses(access, application), deadline, false)));
-            return true;
-        }
-        if (retirement == null) {
-            return false;
-        }
+        valid.entrySet().removeIf(each -> !exists(each.getKey()) && !hasExpired(each.getValue()));
         boolean isIdle = deployment.rollout() == null;
-        if (now() > retirement.deadlineMillis || (isIdle && retirement.restarted)) {
-            retirement.tokens.stream()
-                    .filter(id -> access.token(id).isPresent())
-                    .forEach(this::revoke);
-            replace(application, seen, new Row(valid, null));
-        } else if (isIdle && restart.getAsBoolean()) {
-            replace(
-                    application,
-                    seen,
-                    new Row(valid, new Retirement(retirement.tokens, retirement.deadlineMillis, true)));
+        Row next = seen;
+        if (valid.size() < seen.deployTokens.size()) {
+            next = new Row(valid, seen.suspects, retireAll(application, seen.retirement, true));
+        } else if (seen.retirement != null) {
+            next = continueRetirement(application, seen, seen.retirement, isIdle, current, restart);
+        } else if (isIdle
+                && !seen.suspects.isEmpty()
+                && !fingerprints(current.get()).containsAll(seen.suspects)) {
+            next = seen.with(retireAll(application, null, false));
         }
-        return true;
+        if (!next.equals(seen)) {
+            replace(application, seen, next);
+        }
+        return next.retirement != null;
     }
 
-    private static Set<String> tokensOfProcesses(Access access, String application) {
-        return access.tokens().values().stream()
+    /** Retires all tokens that exist now. A retirement in progress keeps its deadline. */
+    private Retirement retireAll(String application, @Nullable Retirement before, boolean ofRevocation) {
+        long deadline = before == null ? now() + RESTART_TIMEOUT.toMillis() : before.deadlineMillis;
+        return new Retirement(tokensOfProcesses(application), deadline, false, ofRevocation);
+    }
+
+    private Row continueRetirement(
+            String application,
+            Row seen,
+            Retirement retirement,
+            boolean isIdle,
+            Supplier<Programs> current,
+            BooleanSupplier restart) {
+        if (now() > retirement.deadlineMillis || (isIdle && retirement.restarted)) {
+            retirement.tokens.stream().filter(this::exists).forEach(this::revoke);
+            return seen.with(retirement.restarted ? null : retireAll(application, null, retirement.ofRevocation));
+        }
+        if (!isIdle || retirement.restarted) {
+            return seen;
+        }
+        // Processes that have started meanwhile, such as those of a rollout that was in progress, have new tokens.
+        if (!retirement.tokens.containsAll(tokensOfProcesses(application))) {
+            return seen.with(retireAll(application, retirement, retirement.ofRevocation));
+        }
+        Set<String> suspects = fingerprints(current.get());
+        if (!retirement.ofRevocation) {
+            suspects.retainAll(seen.suspects);
+        }
+        if (!restart.getAsBoolean()) {
+            return seen;
+        }
+        return new Row(
+                seen.deployTokens,
+                suspects,
+                new Retirement(retirement.tokens, retirement.deadlineMillis, true, retirement.ofRevocation));
+    }
+
+    /** Returns a hash of each service's and job's code, which a restart or a changed secret leaves as it is. */
+    private static Set<String> fingerprints(Programs programs) {
+        Set<String> hashes = new TreeSet<>();
+        programs.processes().forEach((name, process) -> {
+            ProcessSpec.Origin origin = Program.originOf(process);
+            Object code = Arrays.asList(
+                    name, process.command(), new TreeMap<>(process.env()), origin.build(), origin.image());
+            hashes.add(HexFormat.of().formatHex(Hashes.sha256().digest(Json.encode(code))));
+        });
+        return hashes;
+    }
+
+    private boolean exists(String token) {
+        return node.access().state().token(token).isPresent();
+    }
+
+    private Set<String> tokensOfProcesses(String application) {
+        return node.access().state().tokens().values().stream()
                 .map(Access.Token::content)
                 .filter(token -> token.user().equals(ApplicationFile.accountOf(application))
                         && token.title().startsWith(Agent.TOKEN_TITLE))

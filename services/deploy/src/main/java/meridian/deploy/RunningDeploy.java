@@ -139,7 +139,12 @@ final class RunningDeploy implements RunningComponent, ReleaseInputs {
     private void rollOut(long term) {
         boolean isBusy = forEachStarted((application, deployment) -> {
             boolean isReplacingTokens = parts.credentials()
-                    .advance(application, deployment, () -> releases.restartForCredentials(application, deployment));
+                    .advance(
+                            application,
+                            deployment,
+                            () -> state.release(application, deployment.current())
+                                    .programs(),
+                            () -> releases.restartForCredentials(application, deployment));
             parts.rollouts().advance(application, deployment, term);
             releases.releaseSecrets(application, deployment);
             return deployment.rollout() != null || isReplacingTokens;

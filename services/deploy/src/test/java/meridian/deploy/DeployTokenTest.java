@@ -150,6 +150,27 @@ class DeployTokenTest {
     }
 
     @Test
+    void no_token_that_the_code_of_a_revoked_token_has_had_outlives_that_code() {
+        create(web(""));
+        app.version("two");
+        assertThat(run(
+                        "",
+                        "apply",
+                        "--no-wait",
+                        app.file(web("before: sleep 1")).toString()))
+                .startsWith("0 ");
+        commands.until("app releases shop" + ROOT, "2 .* deploy-shop");
+        commands.done("token revoke " + tokenOf(token).id() + ROOT);
+        commands.until("app releases shop" + ROOT, "3 .* revoked token +succeeded");
+        String leaked = app.get("/env/MERIDIAN_TOKEN");
+
+        commands.done("app rollback shop --to 1" + ROOT);
+
+        Await.until("the leaked token is revoked", () -> !isValid(leaked));
+        assertThat(isValid(app.get("/env/MERIDIAN_TOKEN"))).isTrue();
+    }
+
+    @Test
     void a_token_is_renewed_while_its_instance_runs() {
         create(web(""));
         String secret = app.get("/env/MERIDIAN_TOKEN");
