@@ -16,10 +16,14 @@ public record DiskReserve(Disk disk, Path folder, long bytes) {
         return space.free() - Math.min(bytes, space.total() / DISK_SHARE_MAX);
     }
 
-    /** Returns the free bytes that applications may use. They stop half a reserve early, since they are not stopped at once. */
+    /** Returns the free bytes that applications may use. */
     public long spare() {
-        Disk.Space space = disk.space(folder);
-        return space.free() - Math.min(bytes, space.total() / DISK_SHARE_MAX) / 2 * 3;
+        return available() - margin();
+    }
+
+    /** Returns how far before the reserve applications have to stop, since they are not stopped at once. */
+    public long margin() {
+        return half().bytes;
     }
 
     /** Returns the same reserve for the disk of another folder. */

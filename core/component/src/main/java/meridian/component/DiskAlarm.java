@@ -34,6 +34,7 @@ public final class DiskAlarm implements RunningComponent {
 
     private volatile boolean atReserve;
     private volatile boolean refusing;
+    private volatile boolean nearReserve;
 
     public DiskAlarm(DiskReserve reserve, Transport transport, Ticker ticker) {
         this.reserve = reserve;
@@ -48,6 +49,7 @@ public final class DiskAlarm implements RunningComponent {
 
     private void poll() {
         atReserve = reserve.available() < 0;
+        nearReserve = reserve.spare() < 0;
         refusing = atReserve || (!raisedNanos.isEmpty() && refusal().isPresent());
         if (atReserve && reserve.half().available() < 0) {
             transport.links().forEach(link -> transport.call(link.peer(), SERVICE, new byte[0], INTERVAL));
@@ -61,6 +63,11 @@ public final class DiskAlarm implements RunningComponent {
     /** Whether this node's disk was at its reserve, at most a second ago. */
     public boolean wasAtReserve() {
         return atReserve;
+    }
+
+    /** Returns whether applications had no space left on this node's disk, at most a second ago. */
+    public boolean wasNearReserve() {
+        return nearReserve;
     }
 
     /** Whether there was a {@link #refusal}, at most a second ago. */

@@ -1,13 +1,13 @@
 package meridian.server.sandbox;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import meridian.base.DiskReserve;
@@ -16,7 +16,8 @@ import meridian.base.Machine;
 /**
  * Limits the temporary files of one child. Without root a file system has no quotas, so this uses three means: the kernel
  * limits the size of each file, the node measures all of them, and it watches the disk's free space for those that it
- * cannot find.
+ * cannot find. A process has many ways to hide a file, such as mapping and then deleting it. So when the disk keeps filling just
+ * before its reserve, each child that has ever created a file is killed.
  */
 public final class DiskLimit {
     /** A child may keep this much even on a disk that is nearly full, so that it can start. */
@@ -31,6 +32,9 @@ public final class DiskLimit {
     /** The pause after a measurement is usually at least this many times as long. */
     private static final int PAUSES_PER_MEASUREMENT = 20;
 
+    /** Children whose files can be measured have this part of the margin to be killed in, before the others are. */
+    private static final int STEPS_PER_MARGIN = 4;
+
     private static final Duration FOLDER_INTERVAL = Duration.ofSeconds(5);
     private static final Duration CONTAINER_INTERVAL = Duration.ofMinutes(1);
 
@@ -38,8 +42,12 @@ public final class DiskLimit {
     private final DiskReserve reserve;
     private final ToLongFunction<List<Long>> measure;
     private final Duration interval;
+    private final BooleanSupplier mayHaveFiles;
 
-    /** Whether the child can write nowhere else, so that all its writes count. */
+    /** The child is killed below this spare space if it may have files. */
+    private final long spareMin;
+
+    /** Whether the child can write nowhere else, so that the kernel may limit each of its files. */
     final boolean coversAllWrites;
 
     private long bytes;
@@ -47,37 +55,49 @@ public final class DiskLimit {
     private Duration measuringTime = Duration.ZERO;
     private long spareWhenMeasured;
 
-    /** Has what each process had written when the spare space was first seen to be used up. */
-    private final Map<Long, Long> writtenBefore = new HashMap<>();
-
     private DiskLimit(
             SharedLimit limit,
             DiskReserve reserve,
             ToLongFunction<List<Long>> measure,
             Duration interval,
+            BooleanSupplier mayHaveFiles,
             boolean coversAllWrites) {
+        this.mayHaveFiles = mayHaveFiles;
         this.limit = limit;
         this.reserve = reserve;
         this.measure = measure;
         this.interval = interval;
         this.coversAllWrites = coversAllWrites;
         this.spareWhenMeasured = reserve.spare();
+        this.spareMin =
+                Math.min(0, spareWhenMeasured) - Math.max(ALWAYS_ALLOWED_BYTES, reserve.margin() / STEPS_PER_MARGIN);
     }
 
     /** Returns the limit for the files below the reserve's folder. */
     public static DiskLimit ofFolder(SharedLimit limit, DiskReserve reserve, boolean coversAllWrites) {
         Path folder = Machine.disk().withoutLinks(reserve.folder());
+        Object unchanged = changeTimeOf(folder);
         return new DiskLimit(
                 limit,
                 reserve,
                 pids -> TemporaryFiles.measure(folder, pids, limit.max()),
                 FOLDER_INTERVAL,
+                () -> !unchanged.equals(changeTimeOf(folder)),
                 coversAllWrites);
+    }
+
+    /** Unlike the time of its last modification, a process cannot set this back. */
+    private static Object changeTimeOf(Path folder) {
+        try {
+            return Files.getAttribute(folder, "unix:ctime");
+        } catch (IOException _) {
+            return new Object();
+        }
     }
 
     /** @param size returns the bytes that the container has written to its own file system */
     public static DiskLimit ofContainer(SharedLimit limit, DiskReserve reserve, LongSupplier size) {
-        return new DiskLimit(limit, reserve, _ -> size.getAsLong(), CONTAINER_INTERVAL, false);
+        return new DiskLimit(limit, reserve, _ -> size.getAsLong(), CONTAINER_INTERVAL, () -> true, false);
     }
 
     /** Returns the limit for the kernel. */
@@ -113,26 +133,10 @@ public final class DiskLimit {
         if (limit.isExceededBy(this, bytes)) {
             return Optional.of("it was killed, since its application's files exceeded " + limit);
         }
-        if (spare >= 0) {
-            writtenBefore.clear();
-        } else if (bytes > ALWAYS_ALLOWED_BYTES || (coversAllWrites && keepsWriting(pids))) {
+        if ((spare < 0 && bytes > ALWAYS_ALLOWED_BYTES) || (spare < spareMin && mayHaveFiles.getAsBoolean())) {
             return Optional.of("it was killed, since it wrote temporary files to a disk that is nearly full");
         }
         return Optional.empty();
-    }
-
-    /** A process can hide a file, for example by mapping and then deleting it. It cannot hide that it writes. */
-    private boolean keepsWriting(List<Long> pids) {
-        long total = 0;
-        for (long pid : pids) {
-            OptionalLong written = ProcessTable.writtenBytes(pid);
-            if (written.isEmpty()) {
-                return true;
-            }
-            total += Math.max(0, written.getAsLong() - writtenBefore.computeIfAbsent(pid, _ -> written.getAsLong()));
-        }
-        writtenBefore.keySet().retainAll(pids);
-        return total > ALWAYS_ALLOWED_BYTES;
     }
 
     void end() {

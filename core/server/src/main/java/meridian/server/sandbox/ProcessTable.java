@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Machine;
@@ -59,20 +58,6 @@ final class ProcessTable {
             long bytes = kibibytes(read(PROC.resolve(pid + "/smaps_rollup")), "Pss_Anon:") << 10;
             return bytes > 0 ? bytes : anonymousBytes();
         }
-    }
-
-    /**
-     * Returns the bytes that a process and its ended children have written to disks, without those that they have deleted
-     * in time. Returns nothing if the process has forbidden its own user to see that.
-     */
-    static OptionalLong writtenBytes(long pid) {
-        String counters = read(PROC.resolve(pid + "/io"));
-        if (counters.isEmpty()
-                && Files.exists(PROC.resolve("self/io"))
-                && Entry.of(pid).isPresent()) {
-            return OptionalLong.empty();
-        }
-        return OptionalLong.of(kibibytes(counters, "write_bytes:") - kibibytes(counters, "cancelled_write_bytes:"));
     }
 
     /** Returns the number in the line that begins with the label, or 0. */

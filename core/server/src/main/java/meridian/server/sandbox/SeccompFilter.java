@@ -20,6 +20,9 @@ final class SeccompFilter {
     private static final long REFUSE = SKIP + 1;
     private static final long UNSUPPORTED = SKIP + 95;
 
+    /** ENOSYS, after which programs use an older call. */
+    private static final long UNKNOWN_CALL = SKIP + 38;
+
     /** The owner's permissions, the write permission of all others, and the special bits. */
     private static final int CHECKED_MODE_BITS = 07722;
 
@@ -38,6 +41,7 @@ final class SeccompFilter {
     private static final int IPPROTO_SCTP = 132;
     private static final int IPPROTO_MPTCP = 262;
     private static final int MSG_FASTOPEN = 0x20000000;
+    private static final int O_TMPFILE_BIT = 0x400000;
 
     /** FS_IOC_RESVSP, FS_IOC_RESVSP64 and FS_IOC_ZERO_RANGE, which do the same as {@code fallocate}. */
     private static final List<Integer> ALLOCATING_IOCTLS = List.of(0x40305828, 0x4030582a, 0x40305839);
@@ -61,6 +65,9 @@ final class SeccompFilter {
         IO_URING_SETUP(425, 425),
         FALLOCATE(285, 47),
         IOCTL(16, 29),
+        OPEN(2, -1),
+        OPENAT(257, 56),
+        OPENAT2(437, 437),
         /** ARM has no such call. */
         CHMOD(90, -1),
         FCHMOD(91, 52),
@@ -155,6 +162,14 @@ final class SeccompFilter {
     private void protectDisk() {
         stop(Call.FALLOCATE, UNSUPPORTED);
         ALLOCATING_IOCTLS.forEach(request -> refuseIf(Call.IOCTL, 1, IF_EQUAL, request));
+        // A file without a name would not change its folder, by which DiskLimit knows of it. The flags of openat2 are
+        // out of a filter's reach.
+        for (Call call : List.of(Call.OPEN, Call.OPENAT)) {
+            loadArgument(call, call == Call.OPEN ? 1 : 2, 2);
+            add(IF_ANY_BIT, 0, 1, O_TMPFILE_BIT);
+            add(RETURN, 0, 0, UNSUPPORTED);
+        }
+        stop(Call.OPENAT2, UNKNOWN_CALL);
     }
 
     private void stop(Call call, long result) {

@@ -98,9 +98,9 @@ public final class InstanceLogs implements AutoCloseable {
                         origin.application(), target.substring(target.indexOf('.') + 1), instance, origin.release()));
     }
 
-    /** Drops the line if the disk is full: the instance must not block. */
+    /** Drops the line if the disk is nearly full: the instance must not block. */
     private synchronized void append(String target, String instance, String line) {
-        if (closed || node.diskAlarm().wasAtReserve()) {
+        if (closed || node.diskAlarm().wasNearReserve()) {
             return;
         }
         try {
