@@ -61,12 +61,15 @@ class QuotaTest {
         app.deploy("one", JOB);
         start(WRITE_20_MIB + "$TMPDIR/a; echo written; sleep 600");
         start("echo quiet; sleep 600");
-        commands.until("app logs shop", "(?s)(?=.*written)(?=.*quiet)");
+        // The node cannot tell this from a process that keeps a deleted file, for example by mapping it.
+        start("touch $TMPDIR/a; rm $TMPDIR/a; echo hidden; sleep 600");
+        commands.until("app logs shop", "(?s)(?=.*written)(?=.*quiet)(?=.*hidden)");
 
         // The reserve is a tenth, so the node itself still has room.
         app.cluster.setFreeDisk(0, 0.12);
 
         commands.until("app runs shop", "job-1 .* failed .* a disk that is nearly full");
+        commands.until("app runs shop", "job-3 .* failed .* a disk that is nearly full");
         assertThat(commands.done("app runs shop")).containsPattern("job-2 .* running");
         assertThat(app.cluster.node(0).diskAlarm().refusal()).isEmpty();
         assertThat(app.failToDeploy("one", "jobs: {job: {build: web, command: [id]}}"))
@@ -102,6 +105,20 @@ class QuotaTest {
 
         commands.done("app quota set shop --instances 2");
         commands.until("app runs shop", "job-2 .* succeeded");
+    }
+
+    @Test
+    void a_rollout_says_so_when_runs_have_taken_the_quota() {
+        app.deploy("one", "quota: {instances: 2}", JOB);
+        start("sleep 600");
+        start("sleep 600");
+        commands.until("app runs shop", "(?s) running.* running");
+
+        commands.done("apply --no-wait "
+                + app.file("quota: {instances: 2}", "services: {worker: {command: [sleep, 600], health: none}}"));
+
+        commands.until("app show shop", "starting one instance of worker in eu, but no node .* quota");
+        commands.done("app rollback shop");
     }
 
     @Test

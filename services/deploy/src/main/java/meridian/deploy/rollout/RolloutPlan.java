@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import meridian.autoscale.ScaleApi;
+import meridian.autoscale.driver.Condition;
 import meridian.autoscale.driver.InstanceStatus;
 import meridian.autoscale.driver.InstanceStatus.Phase;
 import meridian.component.Formats;
@@ -252,9 +253,13 @@ final class RolloutPlan {
         String reason = seen.pool(service, region)
                 .map(pool -> pool.condition().reason())
                 .orElse("it has no controller");
-        return isStalled(seen)
-                ? new Step.RollBack(activity + " has made no progress: " + reason, "", "")
-                : waiting(rollout, activity);
+        if (isStalled(seen)) {
+            return new Step.RollBack(activity + " has made no progress: " + reason, "", "");
+        }
+        Optional<Condition.State> state =
+                seen.pool(service, region).map(pool -> pool.condition().state());
+        boolean lacksRoom = state.equals(Optional.of(Condition.State.QUOTA_EXCEEDED));
+        return waiting(rollout, lacksRoom ? activity + ", but " + reason : activity);
     }
 
     /** An instance may need its whole start timeout twice before it counts as failing. */
