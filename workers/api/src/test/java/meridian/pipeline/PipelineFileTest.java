@@ -73,11 +73,13 @@ class PipelineFileTest {
     void a_long_key_with_many_children_takes_little_memory() {
         String children =
                 IntStream.range(0, 5_000).mapToObj(Integer::toHexString).collect(Collectors.joining(","));
-        String file = "? " + "k".repeat(30_000) + "\n: {" + children + "}";
+        String tooLong = "? " + "k".repeat(30_000) + "\n: {" + children + "}";
+        String longest = "? " + "k".repeat(1024) + "\n: {" + children + "}";
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 
-        assertThatThrownBy(() -> PipelineFile.parse(file)).hasMessageContaining("no such key");
+        assertThatThrownBy(() -> PipelineFile.parse(tooLong)).hasMessageContaining("more than 1024 characters");
+        assertThatThrownBy(() -> PipelineFile.parse(longest)).hasMessageContaining("no such key");
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64 << 20);
     }
