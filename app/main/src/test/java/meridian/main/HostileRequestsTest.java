@@ -210,7 +210,7 @@ class HostileRequestsTest {
         if (schema.path("properties").has("hash")) {
             samples.put("hash", upload());
         }
-        HostileValues values = new HostileValues(document, samples::get);
+        HostileValues values = new HostileValues(document, samples);
         JsonNode fileSchema = FILES.get(operation.definition.at("/tags/0").asText());
         ObjectNode ordinary = (ObjectNode) values.ordinary(schema);
         List<HostileValues.Value> hostile = new ArrayList<>(values.hostile(schema));
@@ -310,7 +310,7 @@ class HostileRequestsTest {
 
     /** Returns the bytes that it has allocated. Other threads and class loading count too, so an excess has to recur. */
     private long sendAlone(Call call, Caller caller) {
-        long size = call.request.body().length() + call.request.query().length();
+        int size = call.request.body().length() + call.request.query().length();
         long allocated = 0;
         for (int i = 0; i < REPEATS; i++) {
             long before = THREADS.getTotalThreadAllocatedBytes();

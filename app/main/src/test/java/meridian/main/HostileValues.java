@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import meridian.server.Json;
 
 /**
@@ -14,9 +13,9 @@ import meridian.server.Json;
  * part, which is as long, as numerous or as expansive as a request allows.
  *
  * @param document resolves the schema's references
- * @param samples returns the ordinary value of the field with a name, or null to leave that to the schema
+ * @param samples the ordinary values of the fields with these names, where the schema is not enough for a valid one
  */
-record HostileValues(JsonNode document, Function<String, Object> samples) {
+record HostileValues(JsonNode document, Map<String, Object> samples) {
     /** The name of the resources that exist. */
     static final String NAME = "mine";
 
@@ -60,7 +59,7 @@ record HostileValues(JsonNode document, Function<String, Object> samples) {
                     .forEach(name -> group.set(
                             name.asText(), ordinary(schema.get("properties").get(name.asText()))));
             schema.path("properties").fieldNames().forEachRemaining(name -> {
-                Object sample = samples.apply(name);
+                Object sample = samples.get(name);
                 if (sample != null) {
                     group.set(name, Json.tree(sample));
                 }
