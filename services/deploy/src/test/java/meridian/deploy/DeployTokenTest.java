@@ -150,6 +150,7 @@ class DeployTokenTest {
     }
 
     @Test
+    @Tag("long")
     void no_token_that_the_code_of_a_revoked_token_has_had_outlives_that_code() {
         create(web(""));
         app.version("two");

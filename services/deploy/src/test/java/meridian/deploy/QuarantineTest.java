@@ -60,6 +60,7 @@ class QuarantineTest {
     }
 
     @Test
+    @Tag("long")
     void a_job_that_has_crashed_two_nodes_runs_on_no_other_until_it_is_released() throws IOException {
         try (AppCluster app = new AppCluster("", "", "eu", "us", "us")) {
             ClusterCommands commands = app.commands;

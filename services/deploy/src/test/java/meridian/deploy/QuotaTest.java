@@ -108,6 +108,7 @@ class QuotaTest {
     }
 
     @Test
+    @Tag("long")
     void a_rollout_says_so_when_runs_have_taken_the_quota() {
         app.deploy("one", "quota: {instances: 2}", JOB);
         start("sleep 600");
