@@ -15,7 +15,7 @@ import meridian.store.KeyValue;
  */
 public final class JsonRow<T> {
     /** A page is charged only after it has been read, so it is small. */
-    private static final int PAGE_ROWS = 32;
+    private static final int PAGE_ROWS = 8;
 
     /** A row is read, and then decoded into objects that take more than its text. */
     private static final int MEMORY_PER_BYTE = 3;
