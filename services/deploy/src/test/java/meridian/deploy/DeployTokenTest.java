@@ -23,7 +23,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the holder of a deploy token can do to the nodes, and what remains of its access once it is revoked. */
+/** Tests what the holder of a deploy token can do to the nodes, and what remains of its access once it is revoked. */
 @Tag("node")
 @EnabledOnOs(OS.LINUX)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

@@ -205,7 +205,7 @@ public final class Sandbox {
         return this;
     }
 
-    /** Also counts its memory against a limit that it shares with other children. */
+    /** Counts its memory against a limit that it shares with other children, besides its own. */
     public Sandbox memory(SharedLimit limit) {
         sharedMemory = Optional.of(limit);
         return memory(Math.min(memoryBytes, limit.max()));

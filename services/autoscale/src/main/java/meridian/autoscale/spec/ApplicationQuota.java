@@ -8,7 +8,7 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 import org.jspecify.annotations.Nullable;
 
-/** What an application may use. It is stored as JSON, with the amounts as they were written; null stands for the default. */
+/** Says what an application may use. It is stored as JSON, with the amounts as they were written; null stands for the default. */
 public record ApplicationQuota(
         @Nullable String memory,
         @Nullable Integer instances,
