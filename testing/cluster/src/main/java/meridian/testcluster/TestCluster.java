@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -41,6 +42,7 @@ import meridian.node.FolderLock;
 import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.testkit.Await;
 import meridian.testkit.FreePorts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,8 +76,11 @@ public final class TestCluster implements AutoCloseable {
     private final List<Path> files;
     private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
     private final Map<Integer, TestNode> running = new ConcurrentHashMap<>();
+    private final Map<Integer, BackgroundStart> starting = new ConcurrentHashMap<>();
     private final Map<Integer, Double> freeDiskShares = new ConcurrentHashMap<>();
     private final Queue<AssertionError> fatalErrors = new ConcurrentLinkedQueue<>();
+
+    private record BackgroundStart(Thread thread, CompletableFuture<Boolean> result) {}
 
     private TestCluster(Path home, List<Component<?>> components, Runnable cleanup) {
         this.home = home;
@@ -303,7 +308,12 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
+    /** Stops all nodes, also those that are starting in the background. */
     public void stop() {
+        starting.values().forEach(start -> start.thread.interrupt());
+        starting.values()
+                .forEach(start -> start.result.exceptionally(_ -> false).join());
+        starting.clear();
         inParallel(running.keySet().stream()
                 .map(node ->
                         (Task) () -> Optional.ofNullable(running.remove(node)).ifPresent(TestNode::close))
@@ -312,16 +322,59 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts all stopped nodes, and returns when all are ready. */
     public void start() {
-        inParallel(IntStream.range(0, files.size())
+        startOnly(IntStream.range(0, files.size()).toArray());
+    }
+
+    /** Starts these nodes if they are stopped. With the running ones they must be a majority. */
+    public void startOnly(int... nodes) {
+        inParallel(IntStream.of(nodes)
                 .filter(node -> !running.containsKey(node) && !removed.contains(node))
-                .mapToObj(node -> (Task) () ->
-                        running.put(node, TestNode.start(configFile(node), components, ports(node), (what, cause) -> {
-                            if (!removed.contains(node)) {
-                                fatal(what, cause);
-                            }
-                        })))
+                .mapToObj(node -> (Task) () -> {
+                    BackgroundStart begun = starting.get(node);
+                    if (begun == null) {
+                        startNode(node);
+                    } else {
+                        Await.until(ClusterBuilder.id(node) + " has started", begun.result::isDone);
+                        begun.result.join();
+                    }
+                })
                 .toList());
+        starting.clear();
         awaitLeaderAmong(_ -> true);
+    }
+
+    private void startNode(int node) throws InterruptedException {
+        running.put(node, TestNode.start(configFile(node), components, ports(node), (what, cause) -> {
+            if (!removed.contains(node)) {
+                fatal(what, cause);
+            }
+        }));
+    }
+
+    /** Begins to start one node, which may wait for others. It is among the running nodes once it has started. */
+    public void startInBackground(int node) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        Thread thread = Thread.ofPlatform().daemon().start(() -> {
+            OWNER.set(this);
+            try {
+                startNode(node);
+                result.complete(true);
+            } catch (InterruptedException | RuntimeException e) {
+                result.completeExceptionally(e);
+            }
+        });
+        starting.put(node, new BackgroundStart(thread, result));
+    }
+
+    /** Throws the error with which a start in the background has failed, if one has. */
+    public void requireNoFailedStart() {
+        starting.values().forEach(start -> start.result.getNow(true));
+    }
+
+    /** Waits for an error that would have stopped a node's process, and returns it. It no longer fails the test. */
+    public Throwable awaitFatalError() {
+        Await.until("a fatal error", () -> !fatalErrors.isEmpty());
+        return Objects.requireNonNull(fatalErrors.remove().getCause());
     }
 
     /** Adds a voter with the settings of a running node, and returns its number when it is ready. */

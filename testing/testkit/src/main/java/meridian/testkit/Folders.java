@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.raft.Position;
@@ -26,7 +27,7 @@ public final class Folders {
         try (Stream<Path> paths = Files.walk(from)) {
             List<Path> sorted = paths.sorted().toList();
             for (Path each : sorted) {
-                Files.copy(each, to.resolve(from.relativize(each)));
+                Files.copy(each, to.resolve(from.relativize(each)), StandardCopyOption.COPY_ATTRIBUTES);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
