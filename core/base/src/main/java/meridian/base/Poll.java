@@ -23,4 +23,14 @@ public final class Poll {
         }
         return true;
     }
+
+    /** Waits without a timeout, for a state that depends on an operator or on nodes that may not run yet. */
+    public static void indefinitely(Duration interval, BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            LockSupport.parkNanos(interval.toNanos());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+        }
+    }
 }
