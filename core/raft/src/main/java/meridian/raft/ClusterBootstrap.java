@@ -6,14 +6,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.net.Transport;
+import meridian.raft.log.DamagedLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +33,14 @@ import org.slf4j.LoggerFactory;
  * id, which is derived from the initial members' incarnations, keeps the nodes of the two apart.
  */
 final class ClusterBootstrap {
+    static final String JOINING = "joining";
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
     private static final long REQUEST_INTERVAL_MILLIS = 100;
 
     /** Three times the default of the longest pause between two connection attempts. */
     private static final int ROUNDS_FOR_LATER_MEMBERS = 30;
 
-    private static final String JOINING = "joining";
     private static final String FOUNDERS = "founders";
     private static final String CLUSTER_ID = "cluster-id";
 
@@ -93,10 +97,29 @@ final class ClusterBootstrap {
     void start() {
         Path saved = config.folder().resolve(CLUSTER_ID);
         if (readsLog && disk.exists(saved)) {
-            clusterId = new ByteReader(disk.read(saved)).u64();
+            clusterId = readClusterId(config, disk).orElseThrow(() -> new DamagedLog(saved + " is damaged"));
             transport.setClusterId(clusterId);
+            if (disk.size(saved) == Long.BYTES) {
+                adopt(clusterId);
+            }
         }
         transport.serve(RaftServices.INTRODUCE, (from, request) -> introduction());
+        meetInitialMembers(transport, config);
+    }
+
+    /** Returns nothing if the file is missing or damaged. Newer files also have the complement of the id. */
+    static OptionalLong readClusterId(RaftConfig config, Disk disk) {
+        Path file = config.folder().resolve(CLUSTER_ID);
+        byte[] content = disk.exists(file) ? disk.read(file) : new byte[0];
+        if (content.length != Long.BYTES && content.length != 2 * Long.BYTES) {
+            return OptionalLong.empty();
+        }
+        ByteReader in = new ByteReader(content);
+        long id = in.u64();
+        return in.hasMore() && in.u64() != ~id ? OptionalLong.empty() : OptionalLong.of(id);
+    }
+
+    static void meetInitialMembers(Transport transport, RaftConfig config) {
         for (Member member : config.initial()) {
             if (!member.node().equals(transport.self())) {
                 transport.meet(member.node(), member.peer());
@@ -114,7 +137,7 @@ final class ClusterBootstrap {
         if (!config.secondary()) {
             disk.replace(
                     config.folder().resolve(CLUSTER_ID),
-                    new ByteWriter(Long.BYTES).u64(id).toArray());
+                    new ByteWriter(2 * Long.BYTES).u64(id).u64(~id).toArray());
             clusterId = id;
             transport.setClusterId(id);
         }
@@ -245,7 +268,8 @@ final class ClusterBootstrap {
         if (config.secondary() && config.initial().stream().anyMatch(config.self()::isSameAs)) {
             return new Verdict.Found(config.initial());
         }
-        boolean founder = !config.secondary()
+        boolean founder = !joins
+                && !config.secondary()
                 && config.initial().stream().anyMatch(member -> member.node().equals(transport.self()));
         int roundsToWait = isOnlyInitialMember() && !config.self().peer().isLoopback() ? ROUNDS_FOR_LATER_MEMBERS : 0;
         for (long round = 0; ; round++) {
@@ -271,12 +295,14 @@ final class ClusterBootstrap {
 
     /** Returns the nodes that can tell whether the cluster exists. */
     private List<NodeId> peers() {
-        return isOnlyInitialMember()
-                ? transport.connected()
-                : config.initial().stream()
-                        .map(Member::node)
-                        .filter(node -> !node.equals(transport.self()))
-                        .toList();
+        // A node that is known to join may ask any member, since those in its configuration may have left.
+        boolean asksConnected = isOnlyInitialMember() || (joins && !config.secondary());
+        return Stream.concat(
+                        config.initial().stream().map(Member::node),
+                        asksConnected ? transport.connected().stream() : Stream.empty())
+                .filter(node -> !node.equals(transport.self()))
+                .distinct()
+                .toList();
     }
 
     private Map<NodeId, Introduction> query(List<NodeId> peers) {

@@ -18,6 +18,7 @@ import meridian.base.NodeId;
 import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
 import meridian.raft.patch.RatisPatches;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -27,6 +28,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
@@ -49,11 +51,13 @@ final class MachineAdapter extends BaseStateMachine {
     private final Ticker ticker;
     private final Disk disk;
     private final AppliedIndex applied;
+    private final CommitRecord commits;
     private final SnapshotFetch fetch;
     private final RaftEvents events;
     private final StateRebuild rebuild;
     private final ExecutorService persister = OnDemandThread.named("raft-persist");
     private final AtomicBoolean persisting = new AtomicBoolean();
+    private final AtomicBoolean lossReported = new AtomicBoolean();
     private final AtomicLong bytesUnpersisted = new AtomicLong();
     private final Durations applies = new Durations();
     private final Durations persists = new Durations();
@@ -67,6 +71,7 @@ final class MachineAdapter extends BaseStateMachine {
             Ticker ticker,
             Disk disk,
             AppliedIndex applied,
+            CommitRecord commits,
             SnapshotFetch fetch,
             RaftEvents events) {
         this.machine = machine;
@@ -75,6 +80,7 @@ final class MachineAdapter extends BaseStateMachine {
         this.ticker = ticker;
         this.disk = disk;
         this.applied = applied;
+        this.commits = commits;
         this.fetch = fetch;
         this.events = events;
         this.rebuild = new StateRebuild(machine, disk, config.folder().resolve("rebuild"));
@@ -134,6 +140,7 @@ final class MachineAdapter extends BaseStateMachine {
         if (proposal != null) {
             proposal.applied(position, results);
         }
+        events.applied();
         persistAfter(data.size());
     }
 
@@ -177,6 +184,7 @@ final class MachineAdapter extends BaseStateMachine {
         Position position = new Position(term, index);
         rebuild.guard(() -> machine.skip(position));
         applied.advance(position);
+        events.applied();
     }
 
     @Override
@@ -236,6 +244,18 @@ final class MachineAdapter extends BaseStateMachine {
      */
     private CompletableFuture<?> logWritten() {
         return getServer().thenCompose(server -> ((NodeRpc) server.getServerRpc()).written());
+    }
+
+    /** Refuses an append, and stops this member, if the leader lacks an entry that was committed. */
+    void requireCommittedEntries(AppendEntriesRequestProto append, DivisionInfo member) throws IOException {
+        try {
+            commits.requireKeptBy(append, applied.position(), member.getCurrentTerm());
+        } catch (Replicator.WritesLost e) {
+            if (!lossReported.getAndSet(true)) {
+                events.failed("acknowledged writes were lost", e);
+            }
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     StateRebuild rebuild() {

@@ -32,6 +32,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -51,6 +52,7 @@ final class NodeRpc implements RaftServerRpc {
 
     private final RpcType type;
     private final RaftServer server;
+    private final RaftGroupId groupId;
     private final Transport transport;
     private final RaftConfig config;
     private final ReadLease lease;
@@ -66,17 +68,18 @@ final class NodeRpc implements RaftServerRpc {
     NodeRpc(RpcType type, RaftServer server, Transport transport, RaftConfig config, ReadLease lease) {
         this.type = type;
         this.server = server;
+        this.groupId = Peers.groupId(config.cluster());
         this.transport = transport;
         this.config = config;
         this.lease = lease;
         this.notices = new SnapshotNotices(server);
         this.control = Executors.newScheduledThreadPool(CONTROL_THREADS, config.threads("raft-control"));
-        this.appends = new DurableAppends(server, Peers.groupId(config.cluster()));
+        this.appends = new DurableAppends(server, groupId);
     }
 
     @Override
     public void start() throws IOException {
-        RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
+        RaftServer.Division division = server.getDivision(groupId);
         RatisPatches.stopLearnerTimer(division);
         demotion = new Demotion(server, division);
         transport.serve(RaftServices.APPEND, (from, request) -> handleAppend(request));
@@ -95,6 +98,10 @@ final class NodeRpc implements RaftServerRpc {
         try {
             AppendEntriesRequestProto request = AppendEntriesRequestProto.parseFrom(bytes);
             requireAddressedToUs(request.getServerRequest());
+            RaftServer.Division division = server.getDivision(groupId);
+            if (division.getStateMachine() instanceof MachineAdapter adapter) {
+                adapter.requireCommittedEntries(request, division.getInfo());
+            }
             if (notices.isPending() && hasPulled()) {
                 controlled(() -> {
                     installPulled(request.getServerRequest(), request.getLeaderTerm());
@@ -146,7 +153,7 @@ final class NodeRpc implements RaftServerRpc {
      * can reach a majority.
      */
     private boolean isRival(RequestVoteRequestProto request) throws IOException {
-        RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
+        RaftServer.Division division = server.getDivision(groupId);
         NodeId other = Peers.node(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
         return request.getPreVote()
                 && division.getInfo().isCandidate()
@@ -169,8 +176,7 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     private boolean hasPulled() throws IOException {
-        return server.getDivision(Peers.groupId(config.cluster())).getStateMachine() instanceof MachineAdapter adapter
-                && adapter.hasPulled();
+        return server.getDivision(groupId).getStateMachine() instanceof MachineAdapter adapter && adapter.hasPulled();
     }
 
     private byte[] handleElection(byte[] bytes) throws IOException {

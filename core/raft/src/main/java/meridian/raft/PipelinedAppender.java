@@ -249,6 +249,7 @@ final class PipelinedAppender extends LogAppenderBase {
     private void send(AppendEntriesRequestProto request, long sentInRun) {
         boolean heartbeat = request.getEntriesCount() == 0;
         Timestamp sent = Timestamp.currentTime();
+        long matched = getFollower().getMatchIndex();
         getFollower().updateLastRpcSendTime(heartbeat);
         AppendEntriesRequestProto repaired = RatisPatches.clearInitializing(request, getServer(), getFollowerId());
         getServerRpc().append(repaired).whenComplete((reply, failure) -> {
@@ -258,7 +259,7 @@ final class PipelinedAppender extends LogAppenderBase {
             } else {
                 getFollower().updateLastRespondedAppendEntriesSendTime(sent);
                 getFollower().updateLastRpcResponseTime();
-                handle(request, reply, sentInRun);
+                handle(request, reply, sentInRun, matched);
             }
             goOn();
         });
@@ -308,12 +309,14 @@ final class PipelinedAppender extends LogAppenderBase {
         getFollower().setNextIndex(nextIndex);
     }
 
-    private void handle(AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long sentInRun) {
+    /** @param matched the last index that the follower had acknowledged when the request was sent */
+    private void handle(
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long sentInRun, long matched) {
         try {
             switch (reply.getResult()) {
                 case SUCCESS -> succeeded(reply, sentInRun);
                 case NOT_LEADER -> onFollowerTerm(reply.getTerm());
-                case INCONSISTENCY -> inconsistent(request, reply, sentInRun);
+                case INCONSISTENCY -> inconsistent(request, reply, sentInRun, matched);
                 case UNRECOGNIZED ->
                     LOG.warn(
                             "{} replied to an append with an unknown result; it may run a newer version",
@@ -342,7 +345,8 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    private void inconsistent(AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long sentInRun) {
+    private void inconsistent(
+            AppendEntriesRequestProto request, AppendEntriesReplyProto reply, long sentInRun, long matched) {
         long first = request.getEntriesCount() == 0 ? -1 : request.getEntries(0).getIndex();
         lock.lock();
         try {
@@ -352,7 +356,10 @@ final class PipelinedAppender extends LogAppenderBase {
                 errorsInARow = reply.getNextIndex() < first ? 0 : errorsInARow + 1;
             }
             if (sentInRun == run) {
-                startRun(getNextIndexForInconsistency(first, reply.getNextIndex()));
+                // A follower whose disk was reverted lacks entries that it has acknowledged. Ratis would not resend
+                // them.
+                boolean reverted = reply.getNextIndex() <= matched && reply.getNextIndex() != first;
+                startRun(reverted ? reply.getNextIndex() : getNextIndexForInconsistency(first, reply.getNextIndex()));
             }
         } finally {
             lock.unlock();

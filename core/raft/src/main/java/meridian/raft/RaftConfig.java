@@ -82,6 +82,11 @@ public record RaftConfig(
         return secondary ? Tasks.virtualThreads(name) : Tasks.threads(name);
     }
 
+    /** Returns the file with the last committed position. It is outside the Raft folder, whose loss it must show. */
+    public static Path commitFile(Path folder) {
+        return folder.resolveSibling("committed");
+    }
+
     Path logFolder() {
         return folder.resolve("log");
     }

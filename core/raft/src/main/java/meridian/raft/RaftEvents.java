@@ -6,6 +6,9 @@ interface RaftEvents {
 
     void membersChanged();
 
+    /** An entry of the log was applied. */
+    void applied();
+
     /** The state machine's state is durable up to a newer position. */
     void persisted();
 

@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Disk;
+import meridian.base.SystemErrors;
 import meridian.net.Transport;
 import meridian.raft.log.DamagedLog;
 import meridian.raft.log.LogCheck;
 import meridian.raft.patch.RatisThreads;
+import meridian.server.Refusal;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -52,19 +54,13 @@ final class RaftStart {
                 .build();
     }
 
-    /** A log that starts after the state machine's applied position would leave a gap. */
-    static void requireGapless(RaftServer.Division division, StateMachine machine) {
-        long start = division.getRaftLog().getStartIndex();
-        long applied = machine.applied().index();
-        if (start > applied + 1) {
-            throw new IllegalStateException(
-                    "the log begins at index " + start + " but the state machine's state ends at " + applied);
-        }
-    }
-
-    static DamagedLog explain(RaftConfig config, Exception failure) {
+    /** Returns a {@link DamagedLog}, unless the machine is at fault and the log may be whole. */
+    static RuntimeException explain(RaftConfig config, Exception failure) {
         Path folder = config.logFolder();
         LOG.error("The log in {} is unusable", folder, failure);
-        return new DamagedLog("the log in " + folder + " cannot be used: " + Failures.message(failure), failure);
+        String message = "the log in " + folder + " cannot be used: " + Failures.message(failure);
+        return failure instanceof Refusal || SystemErrors.isCauseOf(failure)
+                ? new Refusal("Failed to start: " + message)
+                : new DamagedLog(message, failure);
     }
 }

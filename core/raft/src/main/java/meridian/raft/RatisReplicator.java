@@ -46,6 +46,7 @@ public final class RatisReplicator implements Replicator {
     private static final Logger LOG = LoggerFactory.getLogger(RatisReplicator.class);
     private static final Duration PERSIST_PERIOD = Duration.ofSeconds(30);
     private static final Duration EXPIRY_PERIOD = Duration.ofMillis(100);
+    private static final Duration COMMIT_SAVE_PERIOD = Duration.ofMillis(100);
     private static final Duration JOIN_PERIOD = Duration.ofMillis(500);
     private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(1);
     private static final Duration DISTANT = Duration.ofMillis(30);
@@ -64,6 +65,8 @@ public final class RatisReplicator implements Replicator {
     private final ScheduledExecutorService timer;
 
     private final AppliedIndex applied;
+    private final CommitRecord commits;
+    private final OnDemandTimer commitSaving;
     private final ClusterBootstrap bootstrap;
     private final SnapshotFetch fetch;
     private final SnapshotServe serve;
@@ -99,6 +102,7 @@ public final class RatisReplicator implements Replicator {
      *
      * @param fatal called with the cause when this node cannot continue; must not block
      * @throws DamagedLog if the log on disk cannot be used
+     * @throws WritesLost if this member has committed entries that its group has lost
      */
     public static RatisReplicator open(
             RaftConfig config,
@@ -113,9 +117,14 @@ public final class RatisReplicator implements Replicator {
         try {
             RatisReplicator replicator =
                     new RatisReplicator(config, transport, machine, new HybridClock(clock), ticker, disk, fatal);
-            replicator.start();
+            try {
+                replicator.start();
+            } catch (IOException | RuntimeException e) {
+                replicator.abandon();
+                throw e;
+            }
             return replicator;
-        } catch (DamagedLog e) {
+        } catch (DamagedLog | WritesLost e) {
             throw e;
         } catch (IOException | RuntimeException e) {
             throw RaftStart.explain(config, e);
@@ -140,11 +149,19 @@ public final class RatisReplicator implements Replicator {
         this.ticker = ticker;
         this.disk = disk;
         this.fatal = fatal;
+        this.commits = new CommitRecord(disk, config);
         this.fetch = new SnapshotFetch(transport, disk, config.folder());
         fetch.leftover().ifPresent(machine::install);
+        new LogCheck(disk, config.groupFolder())
+                .requireEntries(machine.applied().index(), commits.indexAtStart());
+        commits.requireMembers(config.groupFolder());
         this.applied = new AppliedIndex(machine.applied());
+        this.commitSaving = onDemand(COMMIT_SAVE_PERIOD, () -> {
+            commits.save(applied.position());
+            return false;
+        });
         this.serve = new SnapshotServe(machine, disk, ticker);
-        this.adapter = new MachineAdapter(machine, config, clock, ticker, disk, applied, fetch, new Events());
+        this.adapter = new MachineAdapter(machine, config, clock, ticker, disk, applied, commits, fetch, new Events());
         this.bootstrap = new ClusterBootstrap(transport, config, machine, disk);
         bootstrap.start();
         this.lease = new ReadLease(ticker, disk, config.folder());
@@ -188,7 +205,6 @@ public final class RatisReplicator implements Replicator {
                                 new NodeId(Bytes.wrap(request).toUtf8()))
                         .thenApply(Codec::nodeOutcome));
         server.start();
-        RaftStart.requireGapless(division, machine);
         if (!bootstrap.joins() || membership.isAgreed()) {
             bootstrap.belongsTo(membership.members());
         }
@@ -500,12 +516,27 @@ public final class RatisReplicator implements Replicator {
         }
     }
 
-    @Override
-    public void close() {
+    /** Releases the files after a failed start. The log is not sealed, since it may be damaged. */
+    private void abandon() {
+        stopWork();
+        try {
+            server.close();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("The log did not close cleanly", e);
+        }
+    }
+
+    private void stopWork() {
         closing = true;
         batcher.close();
         removeDisconnectListener.run();
+        commits.close();
         timer.shutdownNow();
+    }
+
+    @Override
+    public void close() {
+        stopWork();
         try {
             server.close();
             awaitClosed();
@@ -544,6 +575,11 @@ public final class RatisReplicator implements Replicator {
         @Override
         public void membersChanged() {
             bootstrap.belongsTo(membership.members());
+        }
+
+        @Override
+        public void applied() {
+            commitSaving.start();
         }
 
         @Override

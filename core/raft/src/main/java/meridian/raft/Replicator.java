@@ -142,6 +142,13 @@ public interface Replicator extends AutoCloseable {
         }
     }
 
+    /** The leader lacks committed entries that this member has. The member takes no more part in the group. */
+    final class WritesLost extends IllegalStateException {
+        public WritesLost(String message) {
+            super(message);
+        }
+    }
+
     /** No leader could be reached in time. The request changed nothing. */
     final class Unavailable extends RuntimeException {
         public Unavailable(String message) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import meridian.base.Machine;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.storage.AtomicMetadataFile;
@@ -33,6 +35,24 @@ class AtomicMetadataFileTest {
         }
         try (RaftStorage storage = open(folder)) {
             assertThat(storage.getMetadataFile().getMetadata()).isEqualTo(VOTE);
+        }
+    }
+
+    @Test
+    void a_changed_term_or_vote_is_refused(@TempDir Path folder) throws IOException {
+        Path file = folder.resolve("current/raft-meta");
+        try (RaftStorage storage = open(folder)) {
+            AtomicMetadataFile.install(storage, Machine.disk()::replace);
+            storage.getMetadataFile().persist(VOTE);
+        }
+        String whole = Files.readString(file);
+        for (String damaged : List.of(whole.replace("term=7", "term=6"), whole.substring(0, whole.indexOf("n2@")))) {
+            Files.writeString(file, damaged);
+            try (RaftStorage storage = open(folder)) {
+                assertThatIOException()
+                        .isThrownBy(() -> AtomicMetadataFile.install(storage, Machine.disk()::replace))
+                        .withMessageContaining("is damaged");
+            }
         }
     }
 

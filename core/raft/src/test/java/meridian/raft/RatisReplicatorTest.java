@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.base.NodeId;
@@ -177,6 +179,18 @@ class RatisReplicatorTest {
             cluster.awaitSame();
             assertThat(cluster.leader().ledger.lines()).hasSize(10);
         }
+    }
+
+    @Test
+    void a_start_that_fails_on_a_full_disk_or_an_interrupt_is_not_taken_for_damage() {
+        Member self = new Member(new NodeId("n1"), 1, new Address("127.0.0.1", 1), "", "", false);
+        RaftConfig config = RaftConfig.of(folder, "test", self, List.of());
+
+        assertThat(RaftStart.explain(config, new IOException(new IOException("No space left on device"))))
+                .isNotInstanceOf(DamagedLog.class);
+        assertThat(RaftStart.explain(config, new InterruptedIOException())).isNotInstanceOf(DamagedLog.class);
+        assertThat(RaftStart.explain(config, new IOException("Found a gap between logs")))
+                .isInstanceOf(DamagedLog.class);
     }
 
     @Test

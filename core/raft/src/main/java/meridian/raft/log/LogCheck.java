@@ -3,6 +3,8 @@ package meridian.raft.log;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
@@ -16,12 +18,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On a graceful stop the node seals the log with the checksums of all its files, which must match at the next start.
  * Without a seal the node was killed or lost power; then each segment is scanned, a torn last write is truncated, and
- * anything else that is broken is corruption.
+ * anything else that is broken is corruption. So is a log that ends before an entry which the node has applied.
  */
 public final class LogCheck {
     private static final Logger LOG = LoggerFactory.getLogger(LogCheck.class);
     private static final String OPEN_SEGMENT = "log_inprogress_";
     private static final String SEGMENT = "log_";
+    private static final Pattern SEGMENT_NAME = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
 
     private final Disk disk;
     private final Path files;
@@ -32,6 +35,37 @@ public final class LogCheck {
         this.disk = disk;
         this.files = group.resolve("current");
         this.seal = group.resolve("seal");
+    }
+
+    /**
+     * Throws {@link DamagedLog} unless the log continues the state up to an entry that was committed.
+     * It changes no file.
+     *
+     * @param applied the index at which the state ends
+     */
+    public void requireEntries(long applied, long committed) {
+        long first = Long.MAX_VALUE;
+        long last = applied;
+        Path end = files;
+        for (Path file : disk.list(files)) {
+            Matcher name = SEGMENT_NAME.matcher(name(file));
+            if (name.matches()) {
+                long start = Long.parseLong(name.group(1));
+                first = Math.min(first, start);
+                if (name.group(2) != null) {
+                    last = Math.max(last, Long.parseLong(name.group(2)));
+                } else if (committed > applied) {
+                    end = file;
+                    last = Math.max(last, start + new SegmentScan(disk.read(file)).entries() - 1);
+                }
+            }
+        }
+        if (first != Long.MAX_VALUE && first > applied + 1) {
+            throw damaged(files, "the log begins at index " + first + ", but the state ends at " + applied);
+        }
+        if (last < committed) {
+            throw damaged(end, "the log is whole only up to index " + last + ", but " + committed + " was committed");
+        }
     }
 
     /** Throws {@link DamagedLog} if the log is corrupt. Removes the seal. */

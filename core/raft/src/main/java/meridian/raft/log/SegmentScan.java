@@ -55,6 +55,15 @@ final class SegmentScan {
         return isZero(offset, file.length) ? new Verdict.Whole() : classifyCorruption(offset);
     }
 
+    /** Returns the number of whole entries before the first broken one. */
+    int entries() {
+        int entries = 0;
+        for (int end = endOfEntry(HEADER.length); end >= 0; end = endOfEntry(end)) {
+            entries++;
+        }
+        return entries;
+    }
+
     private boolean isPartOfHeader() {
         int same = 0;
         while (same < Math.min(file.length, HEADER.length) && file[same] == HEADER[same]) {
