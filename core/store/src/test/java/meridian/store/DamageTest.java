@@ -60,8 +60,9 @@ class DamageTest {
 
     @Test
     void a_missing_file_is_found() {
-        for (Path file :
-                files(name -> name.endsWith(".sst") || name.startsWith("MANIFEST") || name.equals("CURRENT"))) {
+        for (Path file : files(name -> name.endsWith(".sst")
+                || name.startsWith("MANIFEST")
+                || List.of("CURRENT", "active").contains(name))) {
             Path copy = copy();
             Machine.disk().delete(copy.resolve(whole.relativize(file)));
             assertDamaged(copy, file + " is gone");

@@ -2,7 +2,7 @@ package meridian.store.rocks;
 
 import java.nio.file.Path;
 
-/** A state file is corrupt. The node must not start from it; it can rejoin empty. */
+/** A state file is corrupt. The replica must not be used; it can be rebuilt from healthy ones. */
 public final class DamagedData extends RuntimeException {
     private final transient Path file;
 

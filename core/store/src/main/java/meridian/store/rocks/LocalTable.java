@@ -10,6 +10,7 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Encryption;
 import meridian.base.KeyRange;
+import meridian.base.ProgressMark;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -29,6 +30,10 @@ public final class LocalTable implements AutoCloseable {
     private final Path folder;
     private final WriteOptions synced;
     private final Encryption encryption;
+
+    /** Has the last sequence number, since RocksDB takes a truncated or missing log for a torn write. */
+    private final ProgressMark mark;
+
     private ManifestChecksum seal;
 
     /** @throws DamagedData if it is missing or may have lost data */
@@ -40,7 +45,13 @@ public final class LocalTable implements AutoCloseable {
         encryption = config.encryption();
         rocks = open(folder, settings);
         synced = new WriteOptions().setSync(true);
+        mark = new ProgressMark(disk, folder.resolve("SYNCED"));
         try {
+            long expected = mark.read().map(ProgressMark.Progress::position).orElse(0L);
+            if (rocks.getLatestSequenceNumber() < expected) {
+                throw new DamagedData(
+                        folder, "its log ends at write " + rocks.getLatestSequenceNumber() + " of " + expected);
+            }
             seal = ManifestChecksum.write(disk, folder, rocks, null);
         } catch (RuntimeException e) {
             close();
@@ -125,6 +136,10 @@ public final class LocalTable implements AutoCloseable {
                 }
             }
             rocks.write(synced, batch);
+            synchronized (mark) {
+                // A write is visible, and so counted, only after its fsync.
+                mark.advance(0, rocks.getLatestSequenceNumber());
+            }
         } catch (RocksDBException e) {
             throw Database.failure("writing", e);
         }

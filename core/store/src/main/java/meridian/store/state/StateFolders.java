@@ -33,6 +33,10 @@ public final class StateFolders {
         disk.createFolders(folder);
         if (disk.exists(folder.resolve(FILE))) {
             layout = read(new String(disk.read(folder.resolve(FILE)), StandardCharsets.UTF_8));
+        } else if (disk.walk(folder).stream()
+                .anyMatch(file -> folder.relativize(file).toString().startsWith("state-"))) {
+            // The file is written before the first state. An empty state could pass for that of a new member.
+            throw new DamagedData(folder.resolve(FILE), "it is missing");
         }
         lastNumber = layout.greatestNumber();
         disk.delete(snapshots());
