@@ -141,7 +141,7 @@ class NodeProcessTest {
 
         assertThat(start("").result.join()).isEqualTo(1);
         assertThat(errors.toString(StandardCharsets.UTF_8))
-                .contains("n1's data is damaged", active.toString(), "./meridian up --rejoin n1");
+                .contains("n1's data is damaged", active.toString(), "may be the only copy", "restore a backup");
     }
 
     @Test

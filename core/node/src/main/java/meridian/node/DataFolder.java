@@ -9,8 +9,10 @@ import meridian.base.Encryption;
 import meridian.base.Environment;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
+import meridian.component.DamagedCopies;
 import meridian.component.PendingRestore;
 import meridian.component.Quarantine;
+import meridian.raft.RaftConfig;
 import meridian.server.Refusal;
 
 /** A node's open data folder: locked, and verified to belong to this node. */
@@ -22,7 +24,7 @@ public final class DataFolder implements AutoCloseable {
     private static final String RESTORING = "restoring";
 
     private final Path path;
-    private final Identity identity;
+    private volatile Identity identity;
     private final Encryption encryption;
     private final FolderLock lock;
 
@@ -63,13 +65,17 @@ public final class DataFolder implements AutoCloseable {
         try {
             Identity identity =
                     identify(path, new Identity(cluster, node, randomness.nextLong(), encryption.keyId()), disk);
-            // These folders contain all keys and the token signing secret.
-            List.of(RAFT, STORE).forEach(name -> disk.createPrivateFolder(path.resolve(name)));
+            createStoreFolders(path, disk);
             return new DataFolder(path, identity, encryption, lock);
         } catch (RuntimeException e) {
             lock.close();
             throw e;
         }
+    }
+
+    /** These folders contain all keys and the token signing secret. */
+    private static void createStoreFolders(Path path, Disk disk) {
+        List.of(RAFT, STORE).forEach(name -> disk.createPrivateFolder(path.resolve(name)));
     }
 
     private static Refusal inUse(Path path) {
@@ -172,6 +178,9 @@ public final class DataFolder implements AutoCloseable {
         }
         disk.delete(path.resolve(RAFT));
         disk.delete(path.resolve(STORE));
+        disk.delete(RaftConfig.commitFile(path.resolve(RAFT)));
+        disk.delete(path.resolve(DefaultSpaceRepair.MARKER));
+        disk.delete(path.resolve(DamagedCopies.NAME));
         disk.delete(restoring(path));
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
@@ -181,6 +190,18 @@ public final class DataFolder implements AutoCloseable {
 
     public Identity identity() {
         return identity;
+    }
+
+    /** Makes the node another member of the default space. Its log and its state must have been removed. */
+    void reincarnate(long incarnation, Disk disk) {
+        createStoreFolders(path, disk);
+        Identity next = new Identity(identity.cluster(), identity.node(), incarnation, identity.dataKeyId());
+        next.write(disk, path.resolve(IDENTITY));
+        identity = next;
+    }
+
+    Path path() {
+        return path;
     }
 
     public Encryption encryption() {

@@ -29,6 +29,9 @@ public final class LogStart extends ContextAwareBase implements Configurator {
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
         // Kafka clients log every connection retry; commands report the outcome themselves.
         loggers.getLogger("org.apache.kafka").setLevel(Level.OFF);
+        // In the broker's process, these two say why it halts.
+        loggers.getLogger("org.apache.kafka.server.fault").setLevel(Level.ERROR);
+        loggers.getLogger("org.apache.kafka.storage").setLevel(Level.ERROR);
         suppress(loggers);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }

@@ -31,6 +31,7 @@ import meridian.component.AdminAuth;
 import meridian.component.Component;
 import meridian.component.ComponentServices;
 import meridian.component.ComponentStatus;
+import meridian.component.DamagedCopies;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.HttpException;
@@ -53,6 +54,7 @@ import meridian.node.access.AccessApi;
 import meridian.node.application.Applications;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
+import meridian.raft.Replicator;
 import meridian.raft.log.DamagedLog;
 import meridian.server.AdminHandler;
 import meridian.server.CarrierGuard;
@@ -90,6 +92,7 @@ public final class Node implements AutoCloseable {
     private final NodeConfig config;
     private final Environment ports;
     private final BiConsumer<String, Throwable> fatal;
+    private final DamagedCopies copies;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private volatile Map<String, RunningComponent> running = Map.of();
     private final Map<String, ComponentContext> contexts = new ConcurrentHashMap<>();
@@ -97,15 +100,16 @@ public final class Node implements AutoCloseable {
     private final CompletableFuture<ImpactSurvey> survey = new CompletableFuture<>();
     private volatile @Nullable Function<String, ComponentContext> newContext;
 
-    private Node(NodeConfig config, Environment ports, BiConsumer<String, Throwable> fatal) {
+    private Node(NodeConfig config, Environment ports, BiConsumer<String, Throwable> fatal, DamagedCopies copies) {
+        this.copies = copies;
         this.config = config;
         this.ports = ports;
         this.fatal = fatal;
     }
 
     /**
-     * Starts a node in its data folder, which the caller closes after the node. A node without data may block here
-     * waiting for its peers.
+     * Starts a node in its data folder, which the caller closes after the node. A node whose data is missing or
+     * damaged may block here waiting for its peers.
      *
      * @param file the configuration file, watched for changes
      * @param fatal called with the cause when the node cannot continue
@@ -118,16 +122,31 @@ public final class Node implements AutoCloseable {
             Environment ports,
             BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
-        Node node = new Node(config, ports, fatal);
-        try {
-            node.open(folder, file);
-            return node;
-        } catch (DamagedData | DamagedLog e) {
-            node.close();
-            throw DataFolder.damaged(config.node().id(), e);
-        } catch (RuntimeException | InterruptedException e) {
-            node.close();
-            throw e;
+        DamagedCopies copies =
+                new DamagedCopies(config.node().id(), config.node().data(), ports.disk(), ports.ticker());
+        DefaultSpaceRepair repair = new DefaultSpaceRepair(folder, ports, copies);
+        for (boolean mayRepair = true; ; mayRepair = false) {
+            repair.setAsideIfDecided();
+            Node node = new Node(config, ports, fatal, copies);
+            try {
+                node.open(folder, file, repair);
+                return node;
+            } catch (DamagedData | DamagedLog e) {
+                try (node) {
+                    if (!mayRepair || node.context().isStoreOpen()) {
+                        throw DataFolder.damaged(config.node().id(), e);
+                    }
+                    repair.decide(e, node.context().links(), node.raftConfig(folder));
+                }
+            } catch (Replicator.WritesLost e) {
+                node.close();
+                throw new Refusal(config.node().id() + " will not start: " + e.getMessage()
+                        + ". Copy its data folder. To accept the loss: ./meridian up --rejoin "
+                        + config.node().id());
+            } catch (RuntimeException | InterruptedException e) {
+                node.close();
+                throw e;
+            }
         }
     }
 
@@ -176,6 +195,7 @@ public final class Node implements AutoCloseable {
                 settings.raft().self().peer().host());
         PendingRestore restore = new PendingRestore(ports.disk(), config.node().data());
         ComponentServices services = new ComponentServices();
+        services.offer(DamagedCopies.class, copies);
         Sandboxes sandboxes = keep(new Sandboxes(
                 config.node().sandbox(), config.node().data().resolve("sandbox"), config.privatePaths(file)));
         newContext = name -> new ComponentContext(
@@ -204,7 +224,7 @@ public final class Node implements AutoCloseable {
         return scheduler;
     }
 
-    private void open(DataFolder folder, Optional<Path> file) throws InterruptedException {
+    private void open(DataFolder folder, Optional<Path> file, DefaultSpaceRepair repair) throws InterruptedException {
         long started = ports.ticker().nanos();
         JobScheduler scheduler = openRuntime(folder, file);
         NodeContext context = context();
@@ -214,6 +234,7 @@ public final class Node implements AutoCloseable {
         StorageConfig storage =
                 config.store().storage().with(folder.encryption()).sharing();
         ReplicatedStore store = openStore(folder, storage, transport, context.environment());
+        repair.awaitRebuilt(store, raftConfig(folder).self());
         String ownerSecret = store.control().issueOwnerSecret();
         store.control().onRoleChange(scheduler::roleChanged);
         Site site = new Site(
@@ -253,6 +274,8 @@ public final class Node implements AutoCloseable {
                 ports.disk(),
                 config.node().data());
         add(Quarantine.NAME, quarantine);
+        add(DamagedCopies.NAME, copies);
+        keep(contextOf(DamagedCopies.NAME).jobs()).every("expire", Duration.ofMinutes(1), copies::expire);
         replicated.complete(new ComponentContext.Replicated(
                 cluster,
                 store.control(),

@@ -3,53 +3,51 @@ package meridian.chaos;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import meridian.chaos.base.Folders;
-import meridian.chaos.fault.Damage;
+import meridian.testkit.Damage;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One byte of a stopped node's files is corrupted. */
+/** A file of a node is damaged, after its process was stopped or killed. */
 @Tag("long")
 @Tag("process")
 class DamagedFileTest {
     private static final int BULK_TRANSACTIONS = 3;
-    private static final String SEGMENT = "log_(inprogress_)?\\d+(-\\d+)?";
-    private static final String TABLE = "\\d+\\.sst";
+    private static final String SEGMENT = "raft/.*/log_(inprogress_)?\\d+(-\\d+)?";
+    private static final String TABLE = "store/.*\\.sst";
 
     @Test
-    void a_node_with_a_damaged_file_refuses_to_start_and_rejoins_empty_on_request() {
+    void a_node_with_a_damaged_file_sets_it_aside_and_rejoins_by_itself() {
         Experiment.run("damaged", NodeFile.SMALL, setting -> {
-            setting.cluster().start();
-            PreloadedData.load(setting.cluster().nodes().getFirst().place(), BULK_TRANSACTIONS, setting.randomness());
-            NodeProcess victim = setting.randomness().pick(setting.cluster().nodes());
+            ProcessCluster cluster = setting.cluster();
+            cluster.start();
+            PreloadedData.load(cluster.nodes().getFirst().place(), BULK_TRANSACTIONS, setting.randomness());
+            NodeProcess victim = setting.randomness().pick(cluster.nodes());
             victim.stop();
-            requireRefusal(victim, SEGMENT, setting.randomness()).flip();
-            requireRefusal(victim, TABLE, setting.randomness()).flip();
-            victim.start();
-            setting.cluster().awaitReady(victim);
+            requireRepair(cluster, victim, TABLE, setting.randomness());
+            victim.stop();
+            requireRepair(cluster, victim, SEGMENT, setting.randomness());
             victim.kill();
-            requireRefusal(victim, SEGMENT, setting.randomness()).flip();
-            requireRefusal(victim, TABLE, setting.randomness());
-            victim.wipe();
-            victim.start();
-            setting.cluster().awaitReady(victim);
-            assertThat(Set.copyOf(setting.cluster().hashes().values())).hasSize(1);
+            requireRepair(cluster, victim, SEGMENT, setting.randomness());
+
+            assertThat(Set.copyOf(cluster.hashes().values())).hasSize(1);
         });
     }
 
-    private static Damage requireRefusal(NodeProcess victim, String names, SeededRandomness randomness) {
-        List<Path> files = Folders.find(
-                victim.place().data(), file -> file.getFileName().toString().matches(names));
-        Damage damage = Damage.flip(randomness.pick(files), randomness);
-        String before = victim.output();
+    private static void requireRepair(
+            ProcessCluster cluster, NodeProcess victim, String files, SeededRandomness randomness) {
+        Path data = victim.place().data();
+        Folders.delete(data.resolve("damaged"));
+        Path file = randomness.pick(Damage.targets(data, files));
+        String damage = Damage.FLIPPED_BIT.apply(file, randomness);
+
         victim.start();
-        assertThat(victim.awaitExit()).as("exit code with %s", damage).isNotZero();
-        assertThat(victim.output().substring(before.length()))
-                .as("what it says with %s", damage)
-                .contains("--rejoin " + victim.id());
-        return damage;
+        cluster.awaitReady(victim);
+
+        assertThat(data.resolve("damaged/space-default").resolve(data.relativize(file)))
+                .as(damage)
+                .exists();
     }
 }

@@ -11,8 +11,8 @@ import meridian.chaos.base.Threads;
 import meridian.testkit.Await;
 
 /**
- * Flips a bit in a file of a stopped node. The node must refuse to start with recovery instructions, or serve normally;
- * the checkers detect wrong responses. Either way it rejoins empty afterwards.
+ * Flips a bit in a file of a stopped node. The node must serve again by itself; the checkers detect wrong responses. It
+ * may exit only if it no longer knows who it is. That file is then put back, as an operator would.
  */
 record BitFlip() implements Injection {
     private static final Duration VERDICT_MAX = Duration.ofSeconds(60);
@@ -23,20 +23,19 @@ record BitFlip() implements Injection {
         victim.stop();
         List<Path> files = Folders.find(victim.place().data(), Damage::canHit);
         Damage damage = Damage.flip(scene.randomness().pick(files), scene.randomness());
-        boolean started = start(scene, victim, damage);
-        if (started) {
-            Threads.sleep(scene.hold());
-        }
-        victim.kill();
-        victim.wipe();
-        victim.start();
-        scene.cluster().awaitReady(victim);
         Path file = victim.place().data().relativize(damage.file());
+        boolean started = start(scene, victim, damage, file);
+        if (!started) {
+            damage.flip();
+            victim.start();
+        }
+        scene.cluster().awaitReady(victim);
+        Threads.sleep(scene.hold());
         return victim.id() + ", " + file + " at " + damage.offset() + (started ? "; it started" : "; it refused");
     }
 
     /** Returns whether it serves. */
-    private static boolean start(FaultContext scene, NodeProcess victim, Damage damage) {
+    private static boolean start(FaultContext scene, NodeProcess victim, Damage damage, Path file) {
         String before = victim.output();
         victim.start();
         Await.until(
@@ -46,10 +45,9 @@ record BitFlip() implements Injection {
         if (victim.isRunning()) {
             return true;
         }
-        String words = victim.output().substring(before.length());
-        if (victim.awaitExit() == 0 || !words.contains("--rejoin " + victim.id())) {
-            throw new ChaosFailure(victim.id() + " exited with " + damage
-                    + " without instructions to rejoin it; its output was: " + words);
+        if (victim.awaitExit() == 0 || !file.equals(Path.of("identity.json"))) {
+            throw new ChaosFailure(victim.id() + " exited with " + damage + " instead of repairing it; its output was: "
+                    + victim.output().substring(before.length()));
         }
         return false;
     }
