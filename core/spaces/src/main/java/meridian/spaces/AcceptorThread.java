@@ -1,5 +1,6 @@
 package meridian.spaces;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -14,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.Bytes;
 import meridian.base.SerialTask;
 import meridian.net.Service;
+import meridian.net.Transport;
 import meridian.paxos.Acceptor;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.PaxosCodec;
@@ -75,6 +78,20 @@ final class AcceptorThread implements AutoCloseable {
         queue.add(batch);
         turns.signal();
         return batch.response;
+    }
+
+    /** Returns whether another node's acceptor answers a read. Blocks. */
+    static boolean serves(Transport links, long epoch, AcceptorId acceptor, Duration timeout) {
+        ByteWriter message = PaxosCodec.write(new ByteWriter(1 << 6).varint(epoch), acceptor);
+        PaxosCodec.write(message, new Request.Read(Bytes.EMPTY));
+        return links.call(acceptor.node(), SERVICE, message.toArray(), timeout)
+                .thenApply(reply -> {
+                    ByteReader in = new ByteReader(reply);
+                    in.varint();
+                    return PaxosCodec.response(in) instanceof Response.Found;
+                })
+                .exceptionally(_ -> false)
+                .join();
     }
 
     void retire(long epoch) {

@@ -88,7 +88,7 @@ final class GroupHost {
         });
     }
 
-    /** Opens the groups on disk before it returns: a node with corrupt data does not start. */
+    /** Opens the groups on disk before it returns, except for the damaged ones, which wait for other nodes. */
     void openExisting() throws InterruptedException {
         Catalogue catalogue = first.catalogue();
         for (Group group : catalogue.groups().values()) {
@@ -96,7 +96,8 @@ final class GroupHost {
                 Hosted each = new Hosted(catalogue.spaceOf(group), group, List.of());
                 hosted.put(group.number(), each);
                 try {
-                    each.opening.result().get();
+                    CompletableFuture.anyOf(each.opening.result(), each.opening.damaged())
+                            .get();
                 } catch (ExecutionException e) {
                     throw new Refusal(each.advice() + ". " + e.getMessage());
                 }
@@ -247,7 +248,8 @@ final class GroupHost {
         system.group.close();
         hosted.values().stream()
                 .filter(each -> !each.opening.result().isDone())
-                .forEach(each -> CompletableFuture.delayedExecutor(OPENING_MAX.toMillis(), TimeUnit.MILLISECONDS)
+                .forEach(each -> CompletableFuture.delayedExecutor(
+                                each.opening.damaged().isDone() ? 0 : OPENING_MAX.toMillis(), TimeUnit.MILLISECONDS)
                         .execute(each.opening.abort()));
         return CompletableFuture.allOf(
                 hosted.values().stream().map(each -> each.close(false)).toArray(CompletableFuture<?>[]::new));
@@ -346,6 +348,7 @@ final class GroupHost {
                 }
             }
             open.step(catalogue);
+            replicas.checkRepair(number, group, catalogue);
             if (group.knowsUsers(space)) {
                 if (catalogue.space(space.number()).filter(Space::isEverywhere).isPresent()) {
                     stores.offer(space, first, group::store);

@@ -23,23 +23,34 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
     @Override
     public Opening open(Space space, Group group, List<StoreMachine> parents) {
         CompletableFuture<OpenSpace> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> damaged = new CompletableFuture<>();
         Thread thread = Tasks.threads("space-open").newThread(() -> {
             try {
-                result.complete(
-                        space.paxos().isPresent()
-                                ? new PaxosSpace(
-                                        space, group, context.first(), context.config(), node, context.census())
-                                : new RaftSpace(
-                                        group.number(),
-                                        Optional.of(new RatisReplica(
-                                                space, group, parents, context.first(), context.config(), node)),
-                                        context));
+                result.complete(repair(group.number())
+                        .open(() -> openFiles(space, group, parents), () -> damaged.complete(true)));
             } catch (InterruptedException | RuntimeException | Error e) {
                 result.completeExceptionally(e);
             }
         });
         thread.start();
-        return new Opening(result, thread::interrupt);
+        return new Opening(result, damaged, thread::interrupt);
+    }
+
+    private OpenSpace openFiles(Space space, Group group, List<StoreMachine> parents) throws InterruptedException {
+        if (space.paxos().isPresent()) {
+            return new PaxosSpace(space, group, context.first(), context.config(), node, context.census());
+        }
+        Replica replica = new RatisReplica(space, group, parents, context.first(), context.config(), node);
+        return new RaftSpace(group.number(), Optional.of(replica), context);
+    }
+
+    private ReplicaRepair repair(int group) {
+        return new ReplicaRepair(group, context.first(), node);
+    }
+
+    @Override
+    public void checkRepair(int group, OpenSpace replica, Catalogue catalogue) {
+        repair(group).check(replica, catalogue);
     }
 
     @Override
@@ -50,6 +61,7 @@ record NodeReplicas(GroupContext context, NodeContext node) implements Replicas 
     @Override
     public void delete(int group) {
         SpaceFolder.retire(context.first(), node, group);
+        repair(group).forget();
     }
 
     @Override

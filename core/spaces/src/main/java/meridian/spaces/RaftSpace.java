@@ -140,7 +140,7 @@ final class RaftSpace implements OpenSpace {
 
     @Override
     public boolean isStopped() {
-        return stopped || reopening;
+        return stopped || reopening || replica.map(Replica::hasFoundLostWrites).orElse(false);
     }
 
     /** Makes its host close it and open it again. */

@@ -26,6 +26,7 @@ final class RatisReplica implements Replica {
     private volatile boolean removed;
 
     private volatile boolean stopped;
+    private volatile boolean contradicted;
     private @Nullable StoreMachine founded;
 
     /**
@@ -74,6 +75,8 @@ final class RatisReplica implements Replica {
                     raft, links, machine, ports.clock(), ports.ticker(), ports.disk(), (what, cause) -> {
                         if (cause instanceof Replicator.Removed) {
                             removed = true;
+                        } else if (cause instanceof Replicator.WritesLost) {
+                            contradicted = true;
                         } else if (cause instanceof Replicator.Stopped
                                 && !first.catalogue()
                                         .space(space.number())
@@ -117,6 +120,11 @@ final class RatisReplica implements Replica {
     @Override
     public boolean isStopped() {
         return stopped;
+    }
+
+    @Override
+    public boolean hasFoundLostWrites() {
+        return contradicted;
     }
 
     @Override

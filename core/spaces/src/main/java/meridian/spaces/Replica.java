@@ -18,6 +18,11 @@ interface Replica extends AutoCloseable {
     /** Returns whether its log has stopped by itself. */
     boolean isStopped();
 
+    /** Returns whether the leader lacks committed entries of this replica, which then must not serve. */
+    default boolean hasFoundLostWrites() {
+        return false;
+    }
+
     @Override
     void close();
 }

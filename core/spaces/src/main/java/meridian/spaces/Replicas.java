@@ -21,8 +21,18 @@ interface Replicas {
     /** @param parents the sealed states that an initial member of their child starts from */
     Opening open(Space space, Group group, List<StoreMachine> parents);
 
-    /** @param abort ends a wait for other nodes */
-    record Opening(CompletableFuture<OpenSpace> result, Runnable abort) {}
+    /**
+     * @param damaged completes if the files cannot be used, so that the result depends on other nodes
+     * @param abort ends a wait for other nodes
+     */
+    record Opening(CompletableFuture<OpenSpace> result, CompletableFuture<?> damaged, Runnable abort) {
+        Opening(CompletableFuture<OpenSpace> result, Runnable abort) {
+            this(result, new CompletableFuture<>(), abort);
+        }
+    }
+
+    /** Notes the end of an open replica's repair, if it has one. It is called at every step. */
+    default void checkRepair(int group, OpenSpace replica, Catalogue catalogue) {}
 
     /** Deletes a replica that is not open. This node never starts as an initial member of the group again. */
     void delete(int group);

@@ -8,6 +8,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.Environment;
 import meridian.component.NodeContext;
+import meridian.store.rocks.DamagedData;
 
 /** A node's folder and member identity for a group. */
 final class SpaceFolder {
@@ -55,11 +56,16 @@ final class SpaceFolder {
      * For a deleted space. After a crash it may briefly reappear in the catalogue; this node then never bootstraps it.
      */
     static void retire(SystemGroup first, NodeContext node, int number) {
+        markBegun(first, node, number);
+        delete(node, number);
+    }
+
+    /** From now on this node never starts as an initial member of the group. */
+    static void markBegun(SystemGroup first, NodeContext node, int number) {
         Disk disk = node.environment().disk();
         if (!disk.exists(begun(first, number))) {
             disk.replace(begun(first, number), new byte[0]);
         }
-        delete(node, number);
     }
 
     /** Whether this node has yet to start as an initial member. */
@@ -83,9 +89,12 @@ final class SpaceFolder {
         Disk disk = ports.disk();
         Path folder = of(node, group.number());
         Path file = folder.resolve(INCARNATION);
-        Path begun = begun(first, group.number());
         Path backup = SpaceBackup.placed(space, group, node);
         if (!disk.exists(file)) {
+            // These are created after the incarnation, so the folder is not the remainder of an interrupted creation.
+            if (disk.exists(folder.resolve("raft")) || disk.exists(folder.resolve(ACCEPTOR))) {
+                throw new DamagedData(file, "it is missing");
+            }
             boolean founds = founds(group, first, disk);
             long drawn = founds
                     ? first.raft().self().incarnation()
@@ -100,14 +109,15 @@ final class SpaceFolder {
             disk.replace(
                     file, new ByteWriter(2 * Long.BYTES).u64(drawn).u64(~drawn).toArray());
         }
-        if (!disk.exists(begun)) {
-            disk.replace(begun, new byte[0]);
-        }
+        markBegun(first, node, group.number());
         disk.delete(backup);
+        if (disk.size(file) != 2 * Long.BYTES) {
+            throw new DamagedData(file, "it is truncated");
+        }
         ByteReader in = new ByteReader(disk.read(file));
         long incarnation = in.u64();
         if (in.u64() != ~incarnation) {
-            throw new ByteReader.Malformed(file + " is damaged");
+            throw new DamagedData(file, "its checksum does not match");
         }
         return incarnation;
     }
