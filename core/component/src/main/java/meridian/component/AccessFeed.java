@@ -21,11 +21,14 @@ public final class AccessFeed {
 
     private final PipeRpc child;
     private final NodeContext node;
+    private final String backupKind;
     private final SerialTask updates = SerialTask.of(this::update, Tasks.VIRTUAL);
     private long sentRevision;
     private CompletableFuture<?> lastHeartbeat = CompletableFuture.completedFuture("");
 
-    public AccessFeed(PipeRpc child, NodeContext node) {
+    /** @param backupKind the child serves no clients while items of this kind are being restored */
+    public AccessFeed(PipeRpc child, NodeContext node, String backupKind) {
+        this.backupKind = backupKind;
         this.child = child;
         this.node = node;
         child.handle(RemoteAccess.LOGIN, this::login);
@@ -53,7 +56,7 @@ public final class AccessFeed {
                 new RemoteAccess.Heartbeat(
                         node.environment().clock().unixMillis(),
                         node.diskAlarm().refusal().orElse(""),
-                        node.restore().isPending()));
+                        node.restore().isPending(backupKind)));
     }
 
     /** Does not block. */

@@ -10,6 +10,9 @@ import meridian.server.PortConfig;
 public interface Buckets {
     /** The bucket in which components keep their state. Permissions on all buckets do not include it. */
     String SYSTEM = "meridian-system";
+
+    /** The kind of a bucket in a backup. */
+    String BACKUP_KIND = "bucket";
     /** The resource kind of the objects in {@link #SYSTEM}. */
     String SYSTEM_KIND = "system-files";
 

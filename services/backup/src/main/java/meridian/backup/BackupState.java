@@ -28,6 +28,9 @@ final class BackupState {
     /** Set when the restore of the cluster has ended. */
     final JsonRow<Boolean> clusterRestored;
 
+    /** The titles of the items that the restore of the cluster has failed to restore in its last attempt. */
+    final JsonRow<String[]> unrestored;
+
     /** The id of the last task that has begun to create an item. */
     final JsonRow<String> creating;
 
@@ -45,6 +48,7 @@ final class BackupState {
         this.task = new JsonRow<>(state, TASKS + "current", Task.class);
         this.lastGood = new JsonRow<>(state, TASKS + "last-good", BackupApi.Summary.class);
         this.verifiedMillis = new JsonRow<>(state, TASKS + "verified", Long.class);
+        this.unrestored = new JsonRow<>(state, TASKS + "unrestored", String[].class);
         this.creating = new JsonRow<>(state, TASKS + "creating", String.class);
         this.clusterRestored = new JsonRow<>(state, TASKS + "cluster-restored", Boolean.class);
     }
@@ -115,6 +119,7 @@ final class BackupState {
             task.put(txn, ended.with(false, error));
             if (ended.kind() == Task.Kind.RESTORE_CLUSTER) {
                 clusterRestored.put(txn, true);
+                unrestored.delete(txn);
             }
         });
     }

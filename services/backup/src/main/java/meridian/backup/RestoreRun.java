@@ -1,6 +1,7 @@
 package meridian.backup;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -51,6 +52,7 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
                 .toList();
         meter.expect(missing.stream().mapToLong(Manifest.Item::bytes).sum());
         Map<String, String> errors = new TreeMap<>();
+        List<String> failed = new ArrayList<>();
         for (Manifest.Item item : missing) {
             try {
                 restoreInOrder(
@@ -59,8 +61,12 @@ record RestoreRun(NodeContext node, BackupState state, Task task, Meter meter) {
             } catch (ExecutionException | RuntimeException e) {
                 meter.requireWanted();
                 LOG.debug("Failed to restore {}", item.title(), e);
+                failed.add(item.title());
                 errors.putIfAbsent(item.kind(), "Failed to restore " + item.title() + ": " + Failures.message(e));
             }
+        }
+        if (!failed.isEmpty() || state.unrestored.get().isPresent()) {
+            state.fenced(task, txn -> state.unrestored.put(txn, failed.toArray(String[]::new)));
         }
         Refusal.unless(errors.isEmpty(), String.join(" ", errors.values()));
         shards.awaitAll(meter);

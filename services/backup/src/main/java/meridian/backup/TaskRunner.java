@@ -71,6 +71,7 @@ final class TaskRunner implements AutoCloseable {
             node.restore().finish();
             job.setInterval(Jobs.UNTIL_TRIGGERED);
         }
+        state.unrestored.get().ifPresent(titles -> node.restore().limitTo(List.of(titles)));
         if (!assigned.equals(before)) {
             job.trigger();
         }

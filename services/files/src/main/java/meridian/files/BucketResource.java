@@ -36,7 +36,7 @@ record BucketResource(ObjectStore objects, MetadataSpace metadata, BucketResiden
     /** Runs work on the newest metadata, and converts S3's errors. */
     private <T> T request(Supplier<T> work) {
         try {
-            Refusal.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
+            Refusal.unless(!node.restore().isPending(BucketSource.KIND), PendingRestore.MESSAGE);
             metadata.open();
             objects.meta().catchUp();
             return work.get();

@@ -23,9 +23,11 @@ import meridian.server.Tasks;
 /** Buckets in backups. */
 record BucketSource(NodeContext node, ObjectStore objects, MetadataSpace metadata, BucketResidency residency)
         implements BackupSource {
+    static final String KIND = Buckets.BACKUP_KIND;
+
     @Override
     public String kind() {
-        return "bucket";
+        return KIND;
     }
 
     private void open() {

@@ -233,8 +233,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     @Override
-    public void open() {
-        S3Error.ServiceUnavailable.unless(!node.restore().isPending(), PendingRestore.MESSAGE);
+    public void open(String bucket) {
+        S3Error.ServiceUnavailable.unless(!node.restore().isPending(BucketSource.KIND, bucket), PendingRestore.MESSAGE);
         metadata.open();
     }
 

@@ -99,7 +99,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 node.residencies(),
                 config.port(),
                 used::countDown,
-                () -> running().filter(_ -> !node.restore().isPending()));
+                () -> running().filter(_ -> !node.restore().isPending(TopicSource.KIND)));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         NewestMessages newest = new NewestMessages(topics);

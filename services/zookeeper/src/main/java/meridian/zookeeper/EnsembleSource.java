@@ -18,6 +18,7 @@ import meridian.server.Refusal;
 /** ZooKeeper in backups: one snapshot in ZooKeeper's own format. */
 record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFolder folder, String self)
         implements BackupSource {
+    static final String KIND = "zookeeper";
     private static final String NAME = "znodes";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int RECORD_BYTES_MIN = 64;
@@ -31,7 +32,7 @@ record EnsembleSource(RunningZooKeeper zookeeper, Ensembles ensembles, ServerFol
 
     @Override
     public String kind() {
-        return "zookeeper";
+        return KIND;
     }
 
     @Override

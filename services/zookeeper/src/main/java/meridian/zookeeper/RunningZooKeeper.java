@@ -135,7 +135,7 @@ final class RunningZooKeeper implements RunningComponent {
         if (ensembles.current().isEmpty()) {
             servedNanos = node.environment().ticker().nanos();
             job.join().setInterval(wanted ? STARTING_INTERVAL : IDLE_INTERVAL);
-            if (wanted && !node.restore().isPending()) {
+            if (wanted && !node.restore().isPending(EnsembleSource.KIND)) {
                 ensembles.create();
             }
             return;
@@ -147,7 +147,7 @@ final class RunningZooKeeper implements RunningComponent {
         }
         Map<NodeId, ServerApi.Report> all = survey();
         if (all.getOrDefault(node.links().self(), ServerApi.Report.NONE).isServing()
-                && !node.restore().isPending()) {
+                && !node.restore().isPending(EnsembleSource.KIND)) {
             open(process.orElseThrow());
         } else if (serving.isDone()) {
             serving = new CompletableFuture<>();
@@ -236,7 +236,7 @@ final class RunningZooKeeper implements RunningComponent {
         if (!error.isEmpty()) {
             return new ComponentStatus(ComponentStatus.State.FAILED, error);
         }
-        if (node.restore().isPending() || (own.isServing() && !serving.isDone())) {
+        if (node.restore().isPending(EnsembleSource.KIND) || (own.isServing() && !serving.isDone())) {
             return described(ComponentStatus.State.STARTING, "opening its port");
         }
         if (!own.isServing()) {

@@ -89,7 +89,7 @@ final class ServerProcess implements Supervisor.Program, AutoCloseable {
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
         PipeRpc rpc = PipeRpc.to(process);
-        Child started = new Child(rpc, new AccessFeed(rpc, node));
+        Child started = new Child(rpc, new AccessFeed(rpc, node, EnsembleSource.KIND));
         child = Optional.of(started);
         started.access.start();
         prepared.orElseThrow().signer.serve(rpc);

@@ -19,6 +19,7 @@ import meridian.server.Refusal;
 /** The cache in a backup: one item with a version, and then a record for each key in order. Each shard is as of one moment. */
 record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<EntrySorter> sorters)
         implements BackupSource {
+    static final String KIND = "cache";
     static final String ITEM = "keys";
     private static final byte VERSION = 1;
     private static final int RESTORED_AT_ONCE = 256 << 10;
@@ -30,7 +31,7 @@ record CacheBackup(String own, ShardTransfer transfer, int shards, Supplier<Entr
 
     @Override
     public String kind() {
-        return "cache";
+        return KIND;
     }
 
     @Override

@@ -256,7 +256,7 @@ public final class PersistentCache implements AutoCloseable {
 
         @Override
         public boolean isRestoring() {
-            return restore.isPending();
+            return restore.isPending(CacheBackup.KIND);
         }
 
         @Override

@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import meridian.autoscale.spec.ProcessSpec;
 import meridian.base.Disk;
+import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
 import meridian.server.Refusal;
@@ -66,7 +67,7 @@ public final class BuildCache implements AutoCloseable {
     }
 
     private Path unpack(Key key) {
-        if (node.restore().isPending()) {
+        if (node.restore().isPending(Buckets.BACKUP_KIND, Buckets.SYSTEM)) {
             throw new Refusal(Refusal.Code.UNAVAILABLE, PendingRestore.MESSAGE);
         }
         node.diskAlarm().refusal().ifPresent(reason -> {

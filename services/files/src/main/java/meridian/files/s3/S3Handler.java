@@ -46,8 +46,8 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         /** Returns whether the service has ever been used. */
         boolean isUsed();
 
-        /** Returns when the metadata is reachable. The first call creates its space. */
-        void open();
+        /** Returns when the metadata is reachable. The first call creates its space. It refuses a bucket that is being restored. */
+        void open(String bucket);
 
         Xml repair();
 
@@ -186,7 +186,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         }
         Routes.Route route = found;
         if (route.need() != Routes.Need.TOKEN) {
-            cluster.open();
+            cluster.open(request.name.bucket());
             objects.meta().catchUp();
             if (!request.name.bucket().isEmpty() && route.need() != Routes.Need.CREATE) {
                 route = admit(request, route, byRole);

@@ -73,7 +73,7 @@ public final class PartStore {
 
     /** It must precede an application's first part. */
     void prepare(String application) {
-        if (node.restore().isPending()) {
+        if (node.restore().isPending(Buckets.BACKUP_KIND, Buckets.SYSTEM)) {
             throw new Refusal(Refusal.Code.UNAVAILABLE, "The cluster is being restored.");
         }
         if (!isUsedBy(application)) {
