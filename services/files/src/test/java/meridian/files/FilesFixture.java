@@ -310,7 +310,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
     }
 
     @Override
-    public void open(String bucket) {}
+    public void open() {}
 
     @Override
     public Xml repair() {

@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.ByteReader;
+import meridian.base.ProgressMark;
 import meridian.base.SerialTask;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * it is complete. The shard's thread queues the work for another thread, where concurrent requests share an fsync.
  */
 final class AppendOnlyFile {
+    static final String MARK_SUFFIX = ".synced";
+
     private static final Logger LOG = LoggerFactory.getLogger(AppendOnlyFile.class);
 
     /** Limits the queue, and the time that the last fsync of a draft takes. */
@@ -30,6 +33,10 @@ final class AppendOnlyFile {
 
     private final RecordFile file;
     private final RecordFile draftFile;
+
+    /** Has the id of the file and its synced size, since a truncated file looks like one with a torn tail. */
+    private final ProgressMark mark;
+
     private final ShardHost host;
     private final SerialTask writer;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
@@ -44,6 +51,7 @@ final class AppendOnlyFile {
     AppendOnlyFile(RecordFile file, ShardHost host) {
         this.file = file;
         this.draftFile = file.withSuffix(".new");
+        this.mark = new ProgressMark(file.disk(), file.withSuffix(MARK_SUFFIX).path());
         this.host = host;
         this.writer = SerialTask.of(this::drain, host::runBlocking);
     }
@@ -67,6 +75,13 @@ final class AppendOnlyFile {
         }
         if (baseSize == 0) {
             throw new ByteReader.Malformed("its snapshot is incomplete");
+        }
+        Optional<ProgressMark.Progress> synced = mark.read();
+        if (synced.isPresent()
+                && synced.get().epoch() == reader.marker()
+                && reader.offset() < synced.get().position()) {
+            throw new ByteReader.Malformed(
+                    "only " + reader.offset() + " of " + synced.get().position() + " synced bytes are whole");
         }
         size = reader.offset();
         if (size < file.disk().size(file.path())) {
@@ -118,6 +133,7 @@ final class AppendOnlyFile {
                 draft = null;
                 closeFiles();
                 current = out;
+                out.advance(mark);
                 baseSize = out.size();
                 size = out.size();
             }
@@ -127,6 +143,7 @@ final class AppendOnlyFile {
     void delete() {
         submit(0, () -> {
             closeFiles();
+            mark.clear();
             file.disk().delete(draftFile.path());
             file.disk().delete(file.path());
             size = 0;
@@ -164,8 +181,9 @@ final class AppendOnlyFile {
             for (int left = queue.size(); left > 0; left--) {
                 queue.remove().run();
             }
-            if (!awaitingSync.isEmpty() && current != null) {
+            if (!awaitingSync.isEmpty() && current != null && current.unsynced() > 0) {
                 current.sync();
+                current.advance(mark);
             }
             awaitingSync.forEach(host::execute);
             awaitingSync.clear();
@@ -174,6 +192,11 @@ final class AppendOnlyFile {
             stopped = true;
             host.fail("Failed to write " + file.path(), e);
         }
+    }
+
+    /** Returns whether there was a file, which this node has not deleted itself. */
+    boolean isMissing() {
+        return !file.disk().exists(file.path()) && mark.read().isPresent();
     }
 
     boolean isCongested() {

@@ -24,6 +24,7 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.Persistence;
 import meridian.cluster.JsonRow;
 import meridian.component.BackupSource;
+import meridian.component.DamagedCopies;
 import meridian.component.DiskAlarm;
 import meridian.component.NodeContext;
 import meridian.component.PendingRestore;
@@ -77,7 +78,8 @@ public final class PersistentCache implements AutoCloseable {
         this.restore = node.restore();
         Disk disk = node.environment().disk();
         disk.walk(folder).stream()
-                .filter(file -> !file.toString().endsWith(SUFFIX))
+                .filter(file -> !file.toString().endsWith(SUFFIX)
+                        && !file.toString().endsWith(SUFFIX + AppendOnlyFile.MARK_SUFFIX))
                 .forEach(disk::delete);
         ShardCopy.Limits limits = new ShardCopy.Limits(rewriteMin, BACKLOG_BYTES / caches.size());
         for (Cache cache : caches) {
@@ -176,15 +178,24 @@ public final class PersistentCache implements AutoCloseable {
     public void close() {
         shards.forEach(PersistentShard::close);
         writers.shutdown();
+        for (Host host : hosts) {
+            // The cache may be closed for good. Otherwise its next start finds the damage again.
+            if (host.copies.awaitsRepair(host.resource)) {
+                host.copies.forget(host.resource);
+            }
+        }
     }
 
     private final class Host implements ShardHost {
         private final Service service;
         private final JsonRow<Quorum> row;
         private final EventLoop loop;
+        private final String resource;
+        private final DamagedCopies copies = node.services().use(DamagedCopies.class);
 
         Host(String shard, EventLoop loop) {
             this.loop = loop;
+            resource = "cache " + shard;
             service = Service.named("cache-log-" + shard, Service.Lane.BULK);
             row = new JsonRow<>(node.state(), "quorum/" + shard, Quorum.class);
         }
@@ -257,6 +268,16 @@ public final class PersistentCache implements AutoCloseable {
         @Override
         public boolean isRestoring() {
             return restore.isPending(CacheBackup.KIND);
+        }
+
+        @Override
+        public void damaged(String reason) {
+            copies.found(resource, reason, DamagedCopies.WAITING);
+        }
+
+        @Override
+        public void whole() {
+            copies.repaired(resource);
         }
 
         @Override

@@ -73,9 +73,10 @@ import org.slf4j.LoggerFactory;
  *       can serve stale reads.
  *   <li>A replica that has missed batches gets them from the primary's backlog. If it is too far behind, or has batches
  *       that the primary lacks, it gets a full sync, and keeps its old file until the new one is complete.
- *   <li>A voter whose file is missing or corrupt does not count in an election, since it may have lost writes that it
- *       had confirmed. The exception to invariant 3: if all voters that are still members have answered, none with a
- *       corrupt file, but too few have data, the newest remaining copy wins and the node warns of possible loss.
+ *   <li>A voter whose file is missing, truncated or corrupt does not count in an election, since it may have lost
+ *       writes that it had confirmed. The exception to invariant 3: if all voters that are still members have
+ *       answered, none with a corrupt file, but too few have data, the newest remaining copy wins and the node warns of
+ *       possible loss.
  *   <li>A failed write or fsync stops the node. While the store is unavailable, there is no election.
  * </ul>
  */

@@ -11,6 +11,7 @@ import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 import meridian.base.Disk;
 import meridian.base.Encryption;
+import meridian.base.ProgressMark;
 import meridian.base.Randomness;
 
 /**
@@ -95,6 +96,11 @@ record RecordFile(Disk disk, Encryption encryption, Path path) {
             }
         }
 
+        /** Records what the last {@link #sync} has made durable, which excludes the marker after it. */
+        void advance(ProgressMark mark) {
+            mark.advance(marker, synced - Long.BYTES);
+        }
+
         long size() {
             return size;
         }
@@ -170,6 +176,11 @@ record RecordFile(Disk disk, Encryption encryption, Path path) {
                 int piece = (int) Math.min(READ_AHEAD, length - done);
                 to.accept(at(start + done, piece).slice().limit(piece));
             }
+        }
+
+        /** Returns the random number that identifies the file. */
+        long marker() {
+            return marker;
         }
 
         long offset() {

@@ -9,12 +9,9 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This node's data of a shard: in memory, in the file, and in the replication backlog. Used by the shard's thread. */
 final class ShardCopy {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardCopy.class);
 
     private final Cache cache;
     private final AppendOnlyFile file;
@@ -84,7 +81,13 @@ final class ShardCopy {
         } catch (ByteReader.Malformed | Encryption.InvalidRecord e) {
             reset();
             corruption = Optional.of(file.path() + " is corrupt (" + e.getMessage() + ")");
-            LOG.error("{}; waiting for a full sync from another node", corruption.get());
+        }
+        if (corruption.isPresent()) {
+            host.damaged(corruption.get());
+        } else if (file.isMissing()) {
+            host.damaged(file.path() + " is missing");
+        } else {
+            host.whole();
         }
         cache.tick();
     }
@@ -117,6 +120,7 @@ final class ShardCopy {
     void delete() {
         reset();
         file.delete();
+        host.whole();
     }
 
     void beginFullSync() {
@@ -137,6 +141,7 @@ final class ShardCopy {
             partial = false;
             position = batch.position();
             corruption = Optional.empty();
+            host.whole();
         }
     }
 
@@ -147,6 +152,7 @@ final class ShardCopy {
         if (position.equals(Position.NONE)) {
             file.beginDraft();
             file.appendToDraft(batch);
+            host.whole();
         } else {
             file.append(batch);
         }

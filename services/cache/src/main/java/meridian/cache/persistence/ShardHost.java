@@ -33,6 +33,12 @@ interface ShardHost extends Executor {
 
     boolean isRestoring();
 
+    /** Reports that this node's file is corrupt or missing, so that the copy has no vote until a full sync. */
+    default void damaged(String reason) {}
+
+    /** Ends that report, if there is one. */
+    default void whole() {}
+
     /** Stops the node. */
     void fail(String what, Throwable cause);
 }
