@@ -310,7 +310,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
     }
 
     @Override
-    public void open() {}
+    public void open(String bucket) {}
 
     @Override
     public Xml repair() {

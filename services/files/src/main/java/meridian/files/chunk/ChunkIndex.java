@@ -40,6 +40,7 @@ public final class ChunkIndex implements AutoCloseable {
     private static final int UNCHECKED = 'u';
     private static final int VOLUMES = 'v';
     private static final Bytes SURVEYED = Bytes.utf8("s");
+    private static final Bytes DRAINS = Bytes.utf8("d");
     private static final Bytes ERASED = Bytes.utf8("e");
 
     private final LocalTable table;
@@ -235,6 +236,15 @@ public final class ChunkIndex implements AutoCloseable {
 
     public void setSurveyed(String members) {
         write(Map.of(SURVEYED, new ByteWriter(1 << 7).text(members).toBytes()));
+    }
+
+    /** Returns how often this index has taken entries from the node's queue. */
+    public long drains() {
+        return table.get(DRAINS).map(in -> in.u64()).orElse(0L);
+    }
+
+    public void setDrains(long drains) {
+        write(Map.of(DRAINS, new ByteWriter(Long.BYTES).u64(drains).toBytes()));
     }
 
     /** Returns the time of the last change of a residency after which this node has erased what it may not store. */

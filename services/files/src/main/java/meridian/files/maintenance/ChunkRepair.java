@@ -89,12 +89,11 @@ public final class ChunkRepair {
         volumes.findLosses();
         survey(scrubbedMillis == 0);
         meta.catchUp();
-        new Queues(meta)
-                .drain(
-                        self,
-                        blobs -> index.markUnchecked(blobs.stream()
-                                .flatMap(blob ->
-                                        blob.isAll() ? index.chunks(blob).map(ChunkId::blob) : Stream.of(blob))));
+        new Queues(meta).drain(self, blobs -> {
+            index.markUnchecked(blobs.stream()
+                    .flatMap(blob -> blob.isAll() ? index.chunks(blob).map(ChunkId::blob) : Stream.of(blob)));
+            index.setDrains(index.drains() + 1);
+        });
         Pass pass = new Pass();
         LongAdder collected = new LongAdder();
         index.unchecked().forEach(page -> check(page, pass));

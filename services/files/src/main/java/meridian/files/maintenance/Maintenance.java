@@ -49,6 +49,7 @@ public final class Maintenance {
     private final Duration interval;
     private final ChunkRepair chunks;
     private final ScrubPosition scrubbed;
+    private final DrainCount drains;
     private final BucketMaintenance buckets;
     private final Rpc<Boolean, ChunkRepair.Report> repair;
     private final Rpc<Boolean, Long> missed;
@@ -75,6 +76,7 @@ public final class Maintenance {
         this.chunks = new ChunkRepair(objects, volumes, cluster.self().node(), grace);
         this.scrubbed =
                 new ScrubPosition(node.environment().disk(), node.folder().resolve("files/scrubbed"));
+        this.drains = new DrainCount(node.state(), cluster.self().node());
         this.buckets = new BucketMaintenance(objects);
         this.repair = cluster.rpc(REPAIR, _ -> scrub());
         this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
@@ -194,8 +196,10 @@ public final class Maintenance {
             if (epoch.staying.size() > ChunkPlacement.REPLICAS) {
                 objects.blobs().setFreeBytes(free.callAll(true, RETRY).join());
             }
+            drains.beforePass(volumes.index());
             last = chunks.run(waiting.isEmpty() ? scrubbed.get().orElse(now) : 0);
             scrubbed.set(now);
+            drains.afterPass(volumes.index());
             bucketCount = objects.buckets().count();
             repaired = Optional.of(epoch);
             waiting.forEach(each -> each.complete(last));
