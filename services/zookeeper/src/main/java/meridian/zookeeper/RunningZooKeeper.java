@@ -19,6 +19,7 @@ import meridian.cluster.Jobs;
 import meridian.cluster.Rpc;
 import meridian.component.BackupSource;
 import meridian.component.ComponentStatus;
+import meridian.component.DamagedCopies;
 import meridian.component.FirstUse;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -42,12 +43,16 @@ final class RunningZooKeeper implements RunningComponent {
     private static final Duration FIRST_USE_TIMEOUT = Duration.ofSeconds(60);
 
     private static final double USAGE_WARNING = 0.9;
+    private static final String RESOURCE = "ZooKeeper";
+    private static final String DAMAGE_ADVICE = DamagedCopies.WAITING
+            + " To continue with what one node has left: meridian zk recover NODE --accept-data-loss.";
 
     private final ZooKeeperConfig config;
     private final NodeContext node;
     private final String self;
     private final Ensembles ensembles;
     private final ServerFolder folder;
+    private final DamagedCopies copies;
     private final Rpc<Boolean, ServerApi.Report> reports;
 
     private final Optional<FirstUse> firstUse;
@@ -70,6 +75,7 @@ final class RunningZooKeeper implements RunningComponent {
         this.folder = new ServerFolder(
                 node.folder().toAbsolutePath().resolve("zookeeper"),
                 node.environment().disk());
+        this.copies = node.services().use(DamagedCopies.class);
         this.ensembles = new Ensembles(node, config, folder);
         this.reports = node.cluster()
                 .rpc(
@@ -153,8 +159,38 @@ final class RunningZooKeeper implements RunningComponent {
             serving = new CompletableFuture<>();
         }
         survey = all;
+        repair();
         if (own().role().equals("leader")) {
             ensembles.reconcile(process.orElseThrow(), own().membership(), servingIds());
+        }
+    }
+
+    /**
+     * Replaces a server that cannot start from its files by one with a new id, once the others have a leader without
+     * it. The new server starts, and moves the old files aside, only when that leader has made it a member.
+     */
+    private void repair() {
+        ServerApi.Report own = own();
+        if (own.isServing()) {
+            if (copies.awaitsRepair(RESOURCE)
+                    && (own.membership().voters().contains(own.id())
+                            || !ensembles
+                                    .wantedVoters(ensembles.current().orElseThrow())
+                                    .contains(own.id()))) {
+                copies.repaired(RESOURCE);
+            }
+            return;
+        }
+        Optional<String> damage = folder.damage();
+        if (damage.isEmpty()) {
+            return;
+        }
+        copies.found(RESOURCE, damage.get(), DAMAGE_ADVICE);
+        if (survey.values().stream().anyMatch(report -> report.role().equals("leader"))) {
+            process.ifPresent(ServerProcess::close);
+            process = Optional.empty();
+            folder.abandon();
+            copies.setAside(RESOURCE, List.of());
         }
     }
 

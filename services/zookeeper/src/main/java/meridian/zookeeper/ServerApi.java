@@ -23,6 +23,12 @@ public final class ServerApi {
     /** Writes a snapshot with all acknowledged writes to a file, and returns the state that it has. */
     public static final Method<String, Report> SNAPSHOT = new Method<>("snapshot", String.class, Report.class);
 
+    /** The server keeps the last zxid that it has synced in this file, beside its logs. */
+    public static final String SYNCED_FILE = "meridian-synced";
+
+    /** A server that cannot start from its files writes the reason to this file, beside its logs. */
+    public static final String DAMAGE_FILE = "meridian-damage";
+
     private ServerApi() {}
 
     /**

@@ -1,8 +1,10 @@
 package meridian.zookeeper;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
@@ -20,6 +22,23 @@ record ServerFolder(Path root, Disk disk) {
             disk.replace(nameFile(), Bytes.utf8(random.get()).array());
         }
         return Bytes.wrap(disk.read(nameFile())).toUtf8();
+    }
+
+    /** Returns why the server could not start from its files. */
+    Optional<String> damage() {
+        Path file = current().resolve(ServerApi.DAMAGE_FILE);
+        try {
+            return disk.exists(file) ? Optional.of(Bytes.wrap(disk.read(file)).toUtf8()) : Optional.empty();
+        } catch (UncheckedIOException _) {
+            return Optional.empty(); // A server that has just started has deleted it.
+        }
+    }
+
+    /** Gives up the name, and with it the server's id and vote. The files stay until {@link #prepare} moves them. */
+    void abandon() {
+        disk.delete(current().resolve(ServerApi.DAMAGE_FILE));
+        disk.delete(nameFile());
+        disk.forceFolder(current());
     }
 
     boolean hasSnapshot() {
@@ -72,6 +91,9 @@ record ServerFolder(Path root, Disk disk) {
         if (importing) {
             copyImport();
         }
+        // The operator has accepted that a survivor may lack transactions.
+        disk.delete(current().resolve(ServerApi.SYNCED_FILE));
+        disk.delete(current().resolve(ServerApi.DAMAGE_FILE));
         disk.createFolders(configuration);
         disk.delete(cleared);
         return configuration;

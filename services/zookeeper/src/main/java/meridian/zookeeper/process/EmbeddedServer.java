@@ -3,6 +3,7 @@ package meridian.zookeeper.process;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -13,6 +14,7 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.base.SystemErrors;
 import meridian.component.RemoteAccess;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
@@ -77,6 +79,7 @@ record EmbeddedServer(
         PROPERTIES.forEach((name, value) -> System.setProperty("zookeeper." + name, value));
         ServerMetrics.metricsProviderInitialized(new DefaultMetricsProvider());
         ProviderRegistry.initialize();
+        Path damage = Path.of(launch.data(), "version-2", ServerApi.DAMAGE_FILE);
         try {
             QuorumPeerConfig config = configure(launch);
             requireReadable(config);
@@ -86,8 +89,23 @@ record EmbeddedServer(
             EmbeddedServer server =
                     new EmbeddedServer(launch, peer, database, new Clients(launch, access, database), links);
             server.run(config);
+            Machine.disk().delete(damage);
             return server;
-        } catch (IOException | QuorumPeerConfig.ConfigException e) {
+        } catch (IOException | QuorumPeerConfig.ConfigException | RuntimeException e) {
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            // ZooKeeper reports what it cannot load as an IOException, inside a RuntimeException.
+            boolean unreadable = cause instanceof IOException || e instanceof QuorumPeerConfig.ConfigException;
+            if (unreadable && !SystemErrors.isCauseOf(e)) {
+                Machine.disk()
+                        .replace(
+                                damage,
+                                Bytes.utf8("it cannot load " + launch.data() + " ("
+                                                + Objects.toString(cause.getMessage(), cause.toString()) + ")")
+                                        .array());
+            }
             throw new ExecutionException(e);
         }
     }

@@ -8,7 +8,7 @@ import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 /** ZooKeeper syncs few of its snapshots, so a power loss can leave a server without any. */
-public final class SyncedSnapshots extends FileTxnSnapLog {
+public class SyncedSnapshots extends FileTxnSnapLog {
     public SyncedSnapshots(File folder) throws IOException {
         super(folder, folder);
     }

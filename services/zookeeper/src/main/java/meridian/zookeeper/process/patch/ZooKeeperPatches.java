@@ -20,7 +20,7 @@ public final class ZooKeeperPatches {
     public static QuorumPeer newPeer(QuorumPeerConfig config, ExternalQuorumPeer.Connections connections)
             throws IOException {
         QuorumPeer peer = new ExternalQuorumPeer(connections, config.getConfigFilename());
-        peer.setTxnFactory(new SyncedSnapshots(config.getDataDir()));
+        peer.setTxnFactory(new CheckedLog(config.getDataDir()));
         return peer;
     }
 }
