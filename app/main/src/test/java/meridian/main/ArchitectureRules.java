@@ -296,6 +296,7 @@ final class ArchitectureRules {
             .dependOnClassesThat(resideInAPackage("org.apache.ratis.server.impl")
                     .or(named(
                             "meridian.server.PatchedLibrary",
+                            "org.apache.kafka.controller.ControllerElections",
                             "org.apache.ratis.server.storage.AtomicMetadataFile",
                             "org.apache.ratis.server.storage.ConfigurationFile",
                             "org.apache.ratis.server.storage.RaftStorageImpl",

@@ -11,13 +11,16 @@ import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
@@ -36,13 +39,24 @@ import meridian.kafka.patch.ClientGuard;
 import meridian.kafka.patch.KafkaPatches;
 import meridian.kafka.patch.RequestQueue;
 import meridian.kafka.patch.RetriedBatches;
+import meridian.kafka.patch.UncleanRecovery;
+import meridian.kafka.repair.Damage;
+import meridian.kafka.repair.Election;
+import meridian.kafka.repair.LocalReplicas;
+import meridian.kafka.repair.PartitionId;
+import meridian.kafka.repair.StartCheck;
 import meridian.kafka.security.BrokerContext;
 import meridian.kafka.security.RoleAuthorizer;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
 import org.apache.kafka.metadata.storage.Formatter;
@@ -81,8 +95,10 @@ final class Broker implements AutoCloseable {
 
     private final RetriedBatches retries = new RetriedBatches();
     private final MissingTopics missingTopics = new MissingTopics(Machine.ticker(), this::hasTopic);
+    private final SharedServer shared;
     private final BrokerServer broker;
     private final Optional<ControllerServer> controller;
+    private volatile boolean comparesLogs;
 
     /**
      * @param bytes of all its replicas
@@ -111,12 +127,17 @@ final class Broker implements AutoCloseable {
                 new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false, ReplicationFactor.MAX, 0, 0, List.of());
     }
 
-    /** Creates the servers as Kafka's own main class does, which does not expose them. */
-    private Broker(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
+    /**
+     * Creates the servers as Kafka's own main class does, which does not expose them.
+     *
+     * @param brokers how many should be ready before it serves clients
+     */
+    Broker(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
+        KafkaPatches.check();
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> folder = KafkaRaftServer.initializeLogDirs(config, LOG, "");
-        SharedServer shared = new SharedServer(
+        this.shared = new SharedServer(
                 config,
                 folder._1(),
                 Time.SYSTEM,
@@ -127,6 +148,9 @@ final class Broker implements AutoCloseable {
                 new StandardFaultHandlerFactory(),
                 (listener, address, backlog, bufferBytes) -> {
                     intercept(listener, links);
+                    if (listener.equals(BrokerSettings.CONTROLLERS)) {
+                        holdElections();
+                    }
                     if (!listener.equals(BrokerSettings.CLIENTS) && !listener.equals(BrokerSettings.LOGINS)) {
                         return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
                     }
@@ -141,6 +165,10 @@ final class Broker implements AutoCloseable {
         this.controller = CollectionConverters.asJava(config.processRoles()).contains(ProcessRole.ControllerRole)
                 ? Optional.of(new ControllerServer(shared, KafkaRaftServer.configSchema(), folder._2()))
                 : Optional.empty();
+    }
+
+    private void holdElections() {
+        UncleanRecovery.install(controller.orElseThrow(), () -> comparesLogs);
     }
 
     /** Kafka opens a listener's socket when its network threads exist and have not started. */
@@ -222,17 +250,71 @@ final class Broker implements AutoCloseable {
         }
     }
 
+    /** Starts the controller, if this node has one, and the replication of the metadata log. */
+    void startQuorum() {
+        controller.ifPresent(ControllerServer::startup);
+        shared.startForBroker();
+    }
+
+    /** Returns the first committed metadata that meets the condition. That requires a majority of the controllers. */
+    MetadataImage awaitMetadata(Predicate<MetadataImage> condition) throws InterruptedException, ExecutionException {
+        CompletableFuture<MetadataImage> first = new CompletableFuture<>();
+        MetadataPublisher publisher = new MetadataPublisher() {
+            @Override
+            public String name() {
+                return "StartCheck";
+            }
+
+            @Override
+            public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+                if (condition.test(image)) {
+                    first.complete(image);
+                }
+            }
+
+            @Override
+            public void close() {}
+        };
+        shared.loader().installPublishers(List.of(publisher)).get();
+        MetadataImage metadata = first.get();
+        shared.loader().removeAndClosePublisher(publisher).get();
+        return metadata;
+    }
+
+    StartCheck.Identity identity() {
+        KafkaConfig config = broker.config();
+        // The broker has only one folder.
+        Uuid directory = shared.metaPropsEnsemble()
+                .logDirProps()
+                .values()
+                .iterator()
+                .next()
+                .directoryId()
+                .orElseThrow();
+        return new StartCheck.Identity(config.nodeId(), directory, String.valueOf(config.logFlushIntervalMessages()));
+    }
+
     /**
      * Returns when the broker is serving, which may require other brokers to run.
      *
-     * @param brokers how many should be ready before it serves clients
+     * @param damaged as the checks before the start have found it
      */
-    static Broker start(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
-        KafkaPatches.check();
-        Broker started = new Broker(settings, brokers, guard, links);
-        started.controller.ifPresent(ControllerServer::startup);
-        started.broker.startup();
-        return started;
+    LocalReplicas start(Path folder, Map<PartitionId, Damage> damaged) {
+        broker.startup();
+        return new LocalReplicas(broker, Machine.disk(), folder, Machine.clock()::unixMillis, damaged);
+    }
+
+    /** From now on a partition waits for {@link #elect} after all its eligible replicas have crashed. */
+    void compareLogs() {
+        comparesLogs = true;
+    }
+
+    boolean isActiveController() {
+        return controller.isPresent() && controller.get().controller().isActive();
+    }
+
+    void elect(List<Election> elections) throws InterruptedException, ExecutionException {
+        UncleanRecovery.elect(controller.orElseThrow(), elections);
     }
 
     private boolean hasTopic(String name) {

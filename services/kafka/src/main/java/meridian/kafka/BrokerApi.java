@@ -5,11 +5,16 @@ import java.util.concurrent.ExecutionException;
 import meridian.cluster.ResidencyTable;
 import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
+import meridian.kafka.repair.Election;
+import meridian.kafka.repair.LocalReplicas;
+import meridian.kafka.repair.MetadataCheck;
+import meridian.kafka.repair.PartitionId;
 import meridian.server.PipeRpc;
 import meridian.server.PipeRpc.Method;
 import meridian.store.feed.FeedStore;
 import meridian.store.feed.FeedStore.Page;
 import meridian.store.feed.FeedStore.Query;
+import org.jspecify.annotations.Nullable;
 
 /** The calls between a node and Kafka's process. */
 final class BrokerApi {
@@ -35,6 +40,15 @@ final class BrokerApi {
     static final Method<PartitionReader.Range, Messages> EXPORT =
             new Method<>("export", PartitionReader.Range.class, Messages.class);
     static final Method<Messages, Boolean> IMPORT = new Method<>("import", Messages.class, Boolean.class);
+
+    /** The first report also enables the comparison of logs, if the launch has not. */
+    static final Method<Boolean, LocalReplicas.Report> REPORT =
+            new Method<>("report", Boolean.class, LocalReplicas.Report.class);
+
+    static final Method<PartitionId[], Election.Log[]> DESCRIBE_LOGS =
+            new Method<>("describe-logs", PartitionId[].class, Election.Log[].class);
+    static final Method<Election[], Boolean> ELECT = new Method<>("elect", Election[].class, Boolean.class);
+    static final Method<String, Integer> ACCEPT_LOSS = new Method<>("accept-loss", String.class, Integer.class);
 
     // To the node.
 
@@ -62,6 +76,7 @@ final class BrokerApi {
      * @param brokers the {@link BrokerMap} as JSON
      * @param client settings for a superuser client of this broker
      * @param diskReserve in bytes
+     * @param mark null while the cluster's feature level does not allow the repair of damaged replicas
      */
     record Launch(
             String node,
@@ -70,5 +85,6 @@ final class BrokerApi {
             Map<String, Object> client,
             long diskReserve,
             boolean shapingAllowed,
-            boolean hasClientTls) {}
+            boolean hasClientTls,
+            MetadataCheck.@Nullable Mark mark) {}
 }

@@ -3,10 +3,14 @@ package meridian.kafka;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Access;
 import meridian.access.AuditEntry;
@@ -19,14 +23,25 @@ import meridian.kafka.BrokerApi.Launch;
 import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.feed.Feeds;
 import meridian.kafka.patch.ClientGuard;
+import meridian.kafka.repair.Damage;
+import meridian.kafka.repair.Election;
+import meridian.kafka.repair.LocalReplicas;
+import meridian.kafka.repair.MetadataCheck;
+import meridian.kafka.repair.PartitionId;
+import meridian.kafka.repair.StartCheck;
 import meridian.kafka.security.BrokerContext;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeMetadataQuorumOptions;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of Kafka's process: the broker, the delay relay and the feeds. {@link BrokerProcess} controls it. */
 public final class BrokerMain implements BrokerContext {
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
+
+    /** A controller with a damaged metadata log waits this long for a leader, and then exits with the reason. */
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(15);
 
     /** Scanning Kafka's thousands of metrics is expensive. */
     private static final int ROUNDS_BETWEEN_RELAY_CHECKS = 5;
@@ -78,16 +93,34 @@ public final class BrokerMain implements BrokerContext {
         Broker.format(launch.settings(), brokers, brokers.of(launch.node()));
     }
 
-    void start(Launch launch) {
+    void start(Launch launch) throws InterruptedException, ExecutionException {
         plaintext = !launch.hasClientTls();
         BrokerContext.CURRENT.set(this);
         Path folder = Path.of(Objects.requireNonNull(launch.settings().get("log.dirs")));
         reserve = new DiskReserve(Machine.disk(), folder, launch.diskReserve());
-        Broker started = Broker.start(
+        Map<PartitionId, Damage> damaged = new HashMap<>();
+        MetadataCheck.Mark mark = launch.mark();
+        if (mark != null) {
+            new MetadataCheck(Machine.disk(), folder)
+                    .run(mark, () -> othersHaveLeader(launch), Machine.clock().unixMillis())
+                    .ifPresent(damage -> damaged.put(MetadataCheck.PARTITION, damage));
+        }
+        Broker started = new Broker(
                 launch.settings(),
                 launch.brokers().startingWith(launch.node()),
                 guard,
                 Optional.of(links).filter(_ -> launch.shapingAllowed()));
+        if (mark != null) {
+            started.compareLogs();
+        }
+        started.startQuorum();
+        if (mark != null && launch.brokers().of(launch.node()).started()) {
+            StartCheck check = new StartCheck(
+                    Machine.disk(), folder, started.identity(), Machine.clock().unixMillis());
+            damaged.putAll(check.run(started.awaitMetadata(_ -> true)));
+            started.awaitMetadata(check::mayLoadLogs);
+        }
+        serveRecovery(started, started.start(folder, damaged));
         broker = started;
         node.handle(BrokerApi.READ_MESSAGES, new MessageReader(launch.client())::read);
         node.handle(BrokerApi.FETCH, new TopicFetcher(launch.client())::fetch);
@@ -95,6 +128,42 @@ public final class BrokerMain implements BrokerContext {
         node.perform(BrokerApi.IMPORT, new PartitionWriter(started.replicas())::append);
         feeds = new Feeds(new BrokerApi.RemoteFeedStore(node), launch.client());
         Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));
+    }
+
+    /** This node's controller does not run yet, so a leader has been elected without it. */
+    private static boolean othersHaveLeader(Launch launch) {
+        BrokerMap others = launch.brokers().without(launch.node());
+        if (others.controllerCount() == 0) {
+            return false;
+        }
+        Map<String, Object> settings = new HashMap<>(launch.client());
+        settings.remove("bootstrap.servers");
+        settings.put("bootstrap.controllers", others.controllers());
+        try (AdminLease lease = new AdminLease(Admin.create(settings))) {
+            var options = new DescribeMetadataQuorumOptions().timeoutMs((int) LEADER_TIMEOUT.toMillis());
+            return lease.admin()
+                            .describeMetadataQuorum(options)
+                            .quorumInfo()
+                            .get()
+                            .highWatermark()
+                    > 0;
+        } catch (ExecutionException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void serveRecovery(Broker started, LocalReplicas replicas) {
+        node.handle(BrokerApi.REPORT, _ -> {
+            started.compareLogs();
+            return replicas.report(started.isActiveController());
+        });
+        node.handle(
+                BrokerApi.DESCRIBE_LOGS, ids -> replicas.describe(List.of(ids)).toArray(Election.Log[]::new));
+        node.perform(BrokerApi.ELECT, elections -> started.elect(List.of(elections)));
+        node.handle(BrokerApi.ACCEPT_LOSS, replicas::acceptLoss);
     }
 
     /** Starts the delay relay when it is needed, and exits the process if the broker shuts itself down. */

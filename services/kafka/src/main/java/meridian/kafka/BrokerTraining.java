@@ -17,6 +17,7 @@ import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.component.Startup;
+import meridian.kafka.repair.MetadataCheck;
 import meridian.server.ChildJvm;
 import meridian.server.PipeRpc;
 import meridian.server.PortConfig;
@@ -89,7 +90,8 @@ public final class BrokerTraining {
                 BrokerSettings.client(brokers, "n1", Optional.empty()),
                 0,
                 false,
-                false);
+                false,
+                MetadataCheck.Mark.NONE);
         BrokerMain broker = new BrokerMain(new PipeRpc(OutputStream.nullOutputStream()));
         broker.format(launch);
         broker.start(launch);

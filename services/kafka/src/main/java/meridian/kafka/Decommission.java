@@ -195,6 +195,7 @@ final class Decommission {
                 move(admin, brokers, id, there.keySet(), gone);
             } else if (gone && !links.connected().contains(new NodeId(node))) {
                 forget(admin, id);
+                Recovery.forget(registry.state(), node);
                 registry.change(map -> map.without(node));
                 drained.remove(node);
                 LOG.info("Unregistered Kafka broker {} of the former member {}", id, node);

@@ -127,6 +127,6 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
 
     @Override
     public List<String> stateNotRestored() {
-        return List.of(BrokerRegistry.BROKERS, ReplicationFactor.KEY);
+        return List.of(BrokerRegistry.BROKERS, ReplicationFactor.KEY, Recovery.MARKS);
     }
 }

@@ -73,12 +73,16 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final NettyTransport links;
     private final LocalTopics topics;
     private final TopicSource backups;
+    private final Recovery recovery;
+    private final LastErrors errors = new LastErrors();
     private @Nullable Supervisor supervisor;
 
     private volatile @Nullable BrokerProcess launched;
     private volatile @Nullable RunningBroker broker;
     private volatile @Nullable BrokerMap known;
     private volatile String rack = "";
+    private volatile boolean isStarting;
+    private volatile String causeOfFailure = "";
 
     private KafkaService(KafkaComponentConfig config, NodeContext node) {
         this.config = config;
@@ -101,6 +105,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 used::countDown,
                 () -> running().filter(_ -> !node.restore().isPending(TopicSource.KIND)));
         this.backups = new TopicSource(node, registry, used::countDown, this::running);
+        this.recovery = new Recovery(node, this::running, this::restart);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         NewestMessages newest = new NewestMessages(topics);
         node.api().forUsersOf(TopicKind.KIND.permission()).read(TopicKind.MESSAGES, (request, search) -> {
@@ -123,8 +128,12 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         if (running().isPresent()
                 && brokers.filter(map -> map.succeedsController(place.id())).isPresent()) {
             LOG.info("Restarting the Kafka broker as a controller");
-            Objects.requireNonNull(supervisor, "it has started the broker").restart();
+            restart();
         }
+    }
+
+    private void restart() {
+        Objects.requireNonNull(supervisor, "it has started the broker").restart();
     }
 
     private void updateLinks() {
@@ -193,6 +202,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 .connectAnywhere()
                 .cachingFiles()
                 .tasks(ChildJvm.TASKS_MAX);
+        isStarting = true;
+        errors.clear();
         HandshakeSigner signer = new HandshakeSigner(sandbox, node.environment().disk());
         prepared = new Prepared(
                 brokers,
@@ -220,7 +231,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
             boolean mayWait = node.environment().ticker().since(begin).compareTo(TIMEOUT) < 0;
             String directory = uuid();
             UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), mayWait);
-            Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid(), uuid()), next));
+            Optional<BrokerMap> now = attempt(() -> {
+                // The node's own copy of the store may be as old as the files that are checked against it.
+                node.state().catchUp();
+                return registry.change(() -> BrokerMap.begin(uuid(), uuid()), next);
+            });
             boolean sitesKnown = !mayWait
                     || node.cluster()
                             .nodes(member -> member.site().region().isEmpty())
@@ -279,6 +294,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         Map<String, String> settings =
                 BrokerSettings.of(config, brokers, place.id(), place.host(), rack, next.tls, folder);
         next.tieredStorage.map(TieredStorage::files).ifPresent(settings::putAll);
+        boolean isFormatted = isFormatted(brokers);
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers,
@@ -286,10 +302,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 BrokerSettings.client(brokers, place.id(), next.tls.nodes()),
                 node.diskAlarm().reserve().bytes(),
                 links.isShapingAllowed(),
-                next.tls.clients().isPresent());
+                next.tls.clients().isPresent(),
+                recovery.isEnabled() ? recovery.mark(isFormatted ? folderProperty("directory.id") : "") : null);
         BrokerProcess started = new BrokerProcess(process, node, feeds.forBroker(), next.signer);
         launched = started;
-        if (!isFormatted(brokers)) {
+        if (!isFormatted) {
             started.format(launch);
         }
         // Recorded before its first vote: an initial member that later loses its folder must not bootstrap the quorum
@@ -303,6 +320,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         updateLinks();
         started.sendResidencies(node.residencies()).get();
         started.start(launch);
+        recovery.begin(started);
+        isStarting = false;
         firstUse.handOver(() -> {});
         LOG.info(
                 "Kafka broker {} started on {}",
@@ -313,11 +332,25 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                 node,
                 BrokerSettings.client(brokers, place.id(), node.settings().peerTls()),
                 feeds,
+                recovery,
                 brokers.of(place.id()),
                 Uuid.fromString(folderProperty("directory.id")),
                 config);
         broker = running;
         return running;
+    }
+
+    @Override
+    public boolean log(String line) {
+        errors.add(line);
+        return true;
+    }
+
+    @Override
+    public boolean failed(Supervisor.Exit exit) {
+        boolean hasHalted = isStarting && exit.reason() == Supervisor.Exit.Reason.EXITED;
+        causeOfFailure = hasHalted ? errors.describe(!node.access().state().enabled()) : "";
+        return true;
     }
 
     private boolean isFormatted(BrokerMap brokers) {
@@ -381,8 +414,12 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private ComponentStatus summarize(Supervisor.Status process, Broker.Load now) {
         Address listen = config.port().listen();
         if (process.state() == Supervisor.State.FAILED) {
+            String cause = causeOfFailure;
             return new ComponentStatus(
-                    ComponentStatus.State.FAILED, process.error().reveal());
+                    ComponentStatus.State.FAILED,
+                    isStarting && !cause.isEmpty()
+                            ? "the broker has exited at its start: " + cause
+                            : process.error().reveal());
         }
         if (!now.runs()) {
             return used.getCount() > 0
@@ -397,12 +434,17 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         .filter(own -> own.replication().isTooLow(brokers, now))
                         .isPresent();
         ComponentStatus status = new ComponentStatus(
-                now.underReplicated() == 0 && now.offline() == 0 && down.isEmpty() && !lacksReplicas
+                now.underReplicated() == 0
+                                && now.offline() == 0
+                                && down.isEmpty()
+                                && !lacksReplicas
+                                && !recovery.isDegraded()
                         ? isQuorumChanging(now) ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " under-replicated"
                         + (now.offline() == 0 ? "" : "; " + now.offline() + " offline")
+                        + (recovery.isDegraded() ? "; replicas are damaged or incomplete" : "")
                         + (lacksReplicas ? "; topics lack replicas on the new brokers" : "")
                         + (down.isEmpty() ? "" : "; unreachable: " + down));
         if (now.offline() > 0) {
@@ -410,6 +452,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                             "Kafka has offline partitions",
                             "They can be neither read nor written until a node with an in-sync replica is back.")
                     .with("meridian kafka topic list", "Shows the topics."));
+        }
+        for (Problem problem : recovery.problems()) {
+            status = status.with(problem);
         }
         return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
                 ? status

@@ -48,6 +48,7 @@ final class RunningBroker implements Supervisor.Instance {
             NodeContext node,
             Map<String, Object> client,
             FeedRegistry registry,
+            Recovery recovery,
             BrokerMap.Entry self,
             Uuid directory,
             KafkaComponentConfig config) {
@@ -67,6 +68,12 @@ final class RunningBroker implements Supervisor.Instance {
                     updateFeeds(registry);
                 }),
                 quorumCheck.join(),
+                node.jobs().every("recover", POLL_INTERVAL, () -> recovery.run(process)),
+                node.jobs().every("mark-metadata", POLL_INTERVAL, () -> {
+                    if (self.controller()) {
+                        recovery.saveMark(directory.toString());
+                    }
+                }),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
                 node.jobs().onLeader("reassign", POLL_INTERVAL, _ -> {
                     decommission.run(load.voters());

@@ -3,6 +3,7 @@ package meridian.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.Tag;
@@ -23,6 +24,31 @@ class BrokerRestartTest {
             sendFiveBatches(cluster);
             cluster.restart(0);
             sendFiveBatches(cluster);
+        }
+    }
+
+    @Test
+    void a_single_node_with_a_damaged_metadata_log_starts_only_after_the_loss_is_accepted() {
+        try (TestCluster cluster = TestCluster.ofSize(1)
+                .with(ClusterCommands.REQUIRED)
+                .with(new KafkaComponent())
+                .start()) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            KafkaClients.createTopic(commands, "orders");
+            Path log = LogFiles.segments(cluster.dataFolder(0).resolve("kafka/__cluster_metadata-0"))
+                    .getLast();
+            int batches = LogFiles.batches(log).size();
+            commands.done("kafka topic create later");
+            cluster.stop();
+            LogFiles.flipInBatch(log, batches);
+            cluster.start();
+            commands.until("status", "kafka +failed .*metadata log is damaged");
+
+            commands.done("kafka accept-loss __cluster_metadata --yes");
+
+            commands.until("status", "kafka +ready");
+            assertThat(commands.done("kafka topic list")).doesNotContain("later");
+            assertThat(commands.done("kafka topic consume orders")).contains("1", "2");
         }
     }
 

@@ -22,8 +22,11 @@ public final class FeatureLevel {
     /** Adds the users of identity providers, and the renewal of tokens. */
     public static final int EXTERNAL_USERS = 3;
 
+    /** Adds the comparison of Kafka's logs after a crash, in which all brokers must take part. */
+    public static final int KAFKA_RECOVERY = 4;
+
     /** The newest level that this version supports. */
-    public static final int NEWEST = EXTERNAL_USERS;
+    public static final int NEWEST = KAFKA_RECOVERY;
 
     private FeatureLevel() {}
 

@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import meridian.command.ApiCommand;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandEntry;
+import meridian.command.Confirmation;
 import meridian.command.Failure;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
@@ -16,10 +17,12 @@ import meridian.component.api.ResourceCommands;
 import meridian.kafka.FeedKind;
 import meridian.kafka.GroupApi;
 import meridian.kafka.QueueKind;
+import meridian.kafka.RecoveryApi;
 import meridian.kafka.TopicKind;
 import meridian.server.config.Kind;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -38,7 +41,8 @@ public final class KafkaCommands {
                 CommandEntry.group("topic", "Manages, reads and writes topics.", () -> topics()),
                 CommandEntry.group("queue", "Manages queues.", () -> queues()),
                 CommandEntry.group("changes", "Manages change feeds from keys to topics.", () -> changes()),
-                CommandEntry.group("group", "Shows consumer groups and resets their offsets.", () -> groups()));
+                CommandEntry.group("group", "Shows consumer groups and resets their offsets.", () -> groups()),
+                CommandEntry.of("accept-loss", () -> new AcceptLoss()));
     }
 
     private static List<CommandEntry> topics() {
@@ -148,6 +152,24 @@ public final class KafkaCommands {
         protected void run(ClusterConnection cluster) {
             int moved = GroupApi.RESET.send(cluster, new GroupApi.Reset(group, to));
             screen.remark("Moved " + group + " to the " + Kind.written(to) + " in " + moved + " partitions.");
+        }
+    }
+
+    @Command(
+            description = "Gives up a topic's damaged or unreachable messages, and continues with what is left.",
+            footer = {"", "Examples:", "  meridian kafka accept-loss orders"})
+    private static final class AcceptLoss extends RemoteCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic that doctor names.")
+        private String topic = "";
+
+        @Mixin
+        private final Confirmation confirmation = new Confirmation();
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            confirmation.require("the messages of " + topic + " that no running broker has intact");
+            RecoveryApi.ACCEPT_LOSS.send(cluster, topic);
+            screen.remark("Accepted the loss in " + topic + ".");
         }
     }
 
