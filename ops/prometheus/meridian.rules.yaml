@@ -433,8 +433,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "PostgreSQL's backups or WAL archiving fail"
-          description: "WAL accumulates on the disks until it is archived. `meridian sql list` shows the error."
+          summary: "PostgreSQL's backups, trial restores or WAL archiving fail"
+          description: "The newest backup may not be restorable, and WAL accumulates on the disks until it is archived. `meridian sql list` shows the error."
 
   - name: meridian-query
     rules:

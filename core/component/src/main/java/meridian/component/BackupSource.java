@@ -45,6 +45,11 @@ public interface BackupSource {
      */
     void restore(String name, Iterator<byte[]> records) throws InterruptedException, ExecutionException;
 
+    /** Returns the results of restoring its items on a schedule, if it does that. */
+    default List<Trial> trials() {
+        return List.of();
+    }
+
     /** Writes the records of a part that was passed to {@link Items#upload}. Any node may call it. */
     default void read(Part part, Records out) {
         throw new UnsupportedOperationException("a " + kind() + " has no parts");
@@ -62,6 +67,14 @@ public interface BackupSource {
      * @param identity as for {@link Records#writeImmutable}
      */
     record Part(String node, String name, String identity, long bytes) {}
+
+    /**
+     * The trial restores of an item.
+     *
+     * @param succeededMillis the time of the last one that worked; 0 if none has
+     * @param failing whether the last one has failed
+     */
+    record Trial(String kind, String name, long succeededMillis, boolean failing) {}
 
     /** Reads single sections of a backup's items. */
     interface Sections {

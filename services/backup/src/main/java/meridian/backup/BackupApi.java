@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonPropertyDescription;
 import java.util.List;
 import meridian.backup.repository.Manifest;
 import meridian.command.ApiCall;
+import meridian.component.BackupSource;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of the commands and the console. All require root. */
@@ -39,11 +40,13 @@ public final class BackupApi {
     /**
      * @param task the running or the last one
      * @param lastGood the newest complete backup of any node
+     * @param trials of the items that are restored on a schedule
      */
     public record Status(
             @Nullable Task task,
             Progress progress,
-            @Nullable Summary lastGood) {}
+            @Nullable Summary lastGood,
+            @Nullable List<BackupSource.Trial> trials) {}
 
     /** @param totalBytes an estimate; 0 if there is none */
     public record Progress(String item, long bytes, long totalBytes) {

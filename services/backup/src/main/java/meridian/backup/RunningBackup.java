@@ -77,7 +77,10 @@ final class RunningBackup implements Reloadable<BackupConfig> {
         return new BackupApi.Status(
                 task.orElse(null),
                 task.filter(Task::running).map(runner::progress).orElse(BackupApi.Progress.NONE),
-                state.lastGood.get().filter(_ -> !isNewestDamaged()).orElse(null));
+                state.lastGood.get().filter(_ -> !isNewestDamaged()).orElse(null),
+                node.report().backupSources().stream()
+                        .flatMap(source -> source.trials().stream())
+                        .toList());
     }
 
     @Override
@@ -161,7 +164,7 @@ final class RunningBackup implements Reloadable<BackupConfig> {
                 ? Problem.warning("The last backup failed", "The next one resumes from what it has uploaded.")
                 : Problem.critical(
                         "The restore of the cluster fails",
-                        "It is retried. Until it succeeds or is canceled, only the spaces are served.");
+                        "It is retried. Until it succeeds or is canceled, the items that it lacks are not served.");
         return Optional.of(problem.with("meridian backup status", "shows the error"))
                 .filter(_ -> failed.kind().isBackup() || failed.running());
     }

@@ -17,6 +17,7 @@ import meridian.cluster.Job;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Coordinator;
+import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Report;
 import meridian.postgres.failover.Topology;
@@ -38,6 +39,9 @@ final class Controller {
     /** How often nodes are asked for their versions while the members are unchanged. */
     private static final Duration VERSIONS_TTL = Duration.ofSeconds(30);
 
+    /** How often a database's committed position is stored while it changes. */
+    private static final Duration COMMITTED_INTERVAL = Duration.ofSeconds(1);
+
     private final Instances host;
     private final Cluster cluster;
     private final Ticker ticker;
@@ -46,6 +50,9 @@ final class Controller {
 
     /** The last logged reason for each database, so that a wait is logged once. */
     private final Map<String, String> reasons = new HashMap<>();
+
+    /** When the committed position of each database was last stored. */
+    private final Map<String, Long> recordedNanos = new HashMap<>();
 
     private final Job failover;
     private long term;
@@ -93,6 +100,7 @@ final class Controller {
         timers.keySet().retainAll(ids);
         failbacks.keySet().retainAll(ids);
         reasons.keySet().retainAll(ids);
+        recordedNanos.keySet().retainAll(ids);
         return databases.stream()
                 .map(database -> coordinate(database, survey.getOrDefault(database.id(), Map.of())))
                 .toList();
@@ -105,10 +113,13 @@ final class Controller {
                 .get()
                 .filter(restart -> restart.appliesTo(database.topology(), now))
                 .isPresent();
-        if (new Health(database, statuses).awaitsPrimaryAfterRestart(planned)) {
+        Health health = new Health(database, statuses);
+        if (planned && health.awaitsLastPrimary()) {
             explain(database, "waiting for the last primary to restart");
             return database;
         }
+        Position committed = host.catalog().committed(database.id());
+        recordCommitted(health, committed);
         Map<String, Report> reports = new TreeMap<>();
         statuses.forEach((node, status) -> reports.put(node, status.report()));
         Topology before = database.topology();
@@ -116,7 +127,12 @@ final class Controller {
         Set<Coordinator.Timeout> expired =
                 expired(database, reports, failback.of(host.config().failbackAfter()));
         Coordinator.Decision decision = new Coordinator(
-                        before, database.spec().home(), database.spec().survival(), database.nodes(), reports)
+                        before,
+                        database.spec().home(),
+                        database.spec().survival(),
+                        database.nodes(),
+                        reports,
+                        health.evidence(committed))
                 .next(expired);
         explain(database, decision.reason());
         Topology after = decision.topology();
@@ -134,6 +150,15 @@ final class Controller {
                     after.successor().isEmpty() ? "" : "; switching over to " + after.successor());
         }
         return database.with(after);
+    }
+
+    private void recordCommitted(Health health, Position stored) {
+        Long last = recordedNanos.get(health.database().id());
+        if (stored.isBefore(health.committed())
+                && (last == null || ticker.since(last).compareTo(COMMITTED_INTERVAL) >= 0)) {
+            recordedNanos.put(health.database().id(), ticker.nanos());
+            host.catalog().recordCommitted(health.database(), health.committed());
+        }
     }
 
     private void explain(Database database, String reason) {

@@ -50,18 +50,16 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
                 failed.add(database.name());
             }
         }
-        Refusal.unless(failed.isEmpty(), "There is no base backup or no primary of " + Formats.list(failed) + ".");
+        Refusal.unless(
+                failed.isEmpty(), "There is no usable base backup, or no primary, of " + Formats.list(failed) + ".");
     }
 
     private boolean backUp(Database listed, Items items) {
-        Poll.until(
-                READY_TIMEOUT,
-                () -> catalog().current(listed).isEmpty()
-                        || !catalog().backups(listed.id()).isEmpty());
+        Poll.until(READY_TIMEOUT, () -> catalog().current(listed).isEmpty() || hasUsableBackup(listed));
         List<Backup> backups = catalog().backups(listed.id());
         Database database = catalog().current(listed).orElse(listed);
         Item item = items.begin(database.name());
-        Optional<String> end = backups.isEmpty()
+        Optional<String> end = backups.isEmpty() || !hasUsableBackup(listed)
                 ? Optional.empty()
                 : provisioning.host().peers().archive(database);
         end.ifPresent(lsn -> {
@@ -79,6 +77,28 @@ record DatabaseSource(Provisioning provisioning) implements BackupSource {
             item.finish("PostgreSQL " + database.major() + ", up to LSN " + lsn);
         });
         return end.isPresent();
+    }
+
+    /** A failed trial restore requests a new base backup. */
+    private boolean hasUsableBackup(Database database) {
+        List<Backup> backups = catalog().backups(database.id());
+        return !backups.isEmpty()
+                && catalog()
+                        .trialRestore(database.id())
+                        .filter(trial -> trial.failed()
+                                && trial.backup().equals(backups.getLast().id()))
+                        .isEmpty();
+    }
+
+    @Override
+    public List<Trial> trials() {
+        return catalog().all().stream()
+                .filter(database -> database.spec().retentionMillis() > 0)
+                .map(database -> catalog()
+                        .trialRestore(database.id())
+                        .map(last -> new Trial(kind(), database.name(), last.succeededMillis(), last.failed()))
+                        .orElse(new Trial(kind(), database.name(), 0, false)))
+                .toList();
     }
 
     @Override

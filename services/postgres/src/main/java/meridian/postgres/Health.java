@@ -1,9 +1,14 @@
 package meridian.postgres;
 
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.ClusterMember;
@@ -13,11 +18,15 @@ import meridian.component.RegionFailure;
 import meridian.component.ResourceImpact;
 import meridian.postgres.catalog.Backup;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Evidence;
+import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Quorum;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.failover.Report;
 import meridian.postgres.failover.Topology;
+import meridian.postgres.verify.Corruption;
 import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a database.
@@ -33,9 +42,37 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
 
     boolean commits() {
         return primary()
-                .filter(found ->
-                        database.topology().target().isMetBy(found.report().caughtUp()))
+                .filter(found -> !found.has(Corruption.Kind.INCOMPLETE)
+                        && database.topology().target().isMetBy(found.report().caughtUp()))
                 .isPresent();
+    }
+
+    /** Returns the position that the primary reports as committed. */
+    Position committed() {
+        return primary().map(InstanceStatus::committed).orElse(Position.UNKNOWN);
+    }
+
+    Evidence evidence(Position committed) {
+        return new Evidence(
+                nodes(InstanceStatus::justStarted), nodes(status -> status.corruption() != null), committed);
+    }
+
+    private Set<String> nodes(Predicate<InstanceStatus> wanted) {
+        return statuses.entrySet().stream()
+                .filter(each -> wanted.test(each.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns whether a standby can be replaced by a copy of an intact primary, while the others let commits continue. */
+    boolean canSpare(Replica standby) {
+        Optional<InstanceStatus> primary = primary();
+        if (primary.isEmpty() || primary.get().corruption() != null) {
+            return false;
+        }
+        List<String> others = new ArrayList<>(primary.get().report().caughtUp());
+        others.remove(standby.id());
+        return database.topology().target().isMetBy(others);
     }
 
     /** The nodes of the voters that stream the primary's newest WAL. */
@@ -68,15 +105,10 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                         .anyMatch(node -> !database.topology().isPrimaryOn(node) && !hasSlots(node));
     }
 
-    /**
-     * Whether the last primary is restarting, and not yet ready to be elected again.
-     *
-     * @param planned whether it has announced that; otherwise only a restart of all replicas' nodes counts
-     */
-    boolean awaitsPrimaryAfterRestart(boolean planned) {
+    /** Whether the last primary is not yet ready to be elected again. */
+    boolean awaitsLastPrimary() {
         Replica last = database.topology().lastPrimary();
         return last != null
-                && (planned || statuses.values().stream().allMatch(InstanceStatus::justStarted))
                 && Optional.ofNullable(statuses.get(last.node()))
                         .map(InstanceStatus::report)
                         .filter(report ->
@@ -134,17 +166,35 @@ record Health(Database database, Map<String, InstanceStatus> statuses) {
                 .findFirst();
     }
 
-    private String reason() {
+    private String cause() {
+        Optional<InstanceStatus> primary = primary();
+        if (primary.isPresent()) {
+            return primary.get().has(Corruption.Kind.INCOMPLETE)
+                    ? "the primary is damaged, and no intact standby has caught up"
+                    : "commits wait for "
+                            + Formats.count(database.topology().target().size() - 1L, "standby");
+        }
         Quorum recorded = database.topology().recorded();
-        String cause = primary().isPresent()
-                ? "commits wait for "
-                        + Formats.count(database.topology().target().size() - 1L, "standby")
-                : "a failover needs the last primary, or the data of "
-                        + Math.max(1, recorded.voters().size() - recorded.size() + 1) + " of "
-                        + Formats.list(
-                                recorded.voters().stream().map(Replica::node).toList());
+        int needed = Math.max(1, recorded.voters().size() - recorded.size() + 1);
+        Position committed = greatest(InstanceStatus::committed);
+        if (nodes(status -> status.report().position().isKnown()).size() >= needed
+                && greatest(status -> status.report().position()).isBefore(committed)) {
+            return "no replica that responds has the commits up to " + committed.lsnText();
+        }
+        return "a failover needs the intact data of " + needed + " of "
+                + Formats.list(recorded.voters().stream().map(Replica::node).toList());
+    }
+
+    private Position greatest(Function<InstanceStatus, @Nullable Position> position) {
+        return statuses.values().stream()
+                .flatMap(status -> Stream.ofNullable(position.apply(status)))
+                .max(Comparator.naturalOrder())
+                .orElse(Position.UNKNOWN);
+    }
+
+    private String reason() {
         return state() == SqlApi.State.UNAVAILABLE
-                ? cause + failure().map(error -> "; " + error).orElse("")
+                ? cause() + failure().map(error -> "; " + error).orElse("")
                 : failure().orElse("");
     }
 

@@ -2,14 +2,17 @@ package meridian.postgres;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Ticker;
 import meridian.cluster.Job;
 import meridian.cluster.Site;
+import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.postgres.backup.Archive;
 import meridian.postgres.backup.Restore;
@@ -21,12 +24,15 @@ import meridian.postgres.failover.Step;
 import meridian.postgres.failover.Topology;
 import meridian.postgres.proxy.Upstream;
 import meridian.postgres.server.DataDirectory;
+import meridian.postgres.server.DivergedWal;
+import meridian.postgres.server.Parameters;
 import meridian.postgres.server.PostgresException;
 import meridian.postgres.server.Primary;
 import meridian.postgres.server.Server;
 import meridian.postgres.server.ServerLog;
 import meridian.postgres.server.SlowStatements;
 import meridian.postgres.server.Standby;
+import meridian.postgres.verify.Corruption;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,8 +56,10 @@ final class Instance implements AutoCloseable {
     private static final Duration REWIND_SHUTDOWN_TIMEOUT = Duration.ofMinutes(2);
     private static final int CRASHES_BEFORE_CLONE = 3;
 
-    /** After a restart of all nodes, the standbys wait this long for the last primary. */
+    /** An election that depends on a restarted replica waits this long for the other voters. */
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(30);
+
+    private static final Duration REBUILD_SHOWN = Duration.ofHours(1);
 
     private final Instances host;
     private final NodeContext node;
@@ -60,10 +68,18 @@ final class Instance implements AutoCloseable {
     private final ServerLog log;
     private final Admission admission;
     private final Maintenance maintenance;
+    private final Integrity integrity;
     private final AtomicBoolean restartRequested = new AtomicBoolean();
     private final Job job;
-    private final long createdNanos;
-    private volatile boolean served;
+    private volatile boolean rebuildRequested;
+
+    /** Whether it has been the primary, or has caught up with one, since the node started. */
+    private volatile boolean caughtUp;
+
+    /** Damage that keeps it out of elections, or from following the primary. {@link #integrity} knows that of pages. */
+    private volatile @Nullable Corruption unusable;
+
+    private volatile OptionalLong rebuiltNanos = OptionalLong.empty();
 
     private volatile Database database;
     private volatile Published published;
@@ -74,9 +90,14 @@ final class Instance implements AutoCloseable {
     private @Nullable Upstream upstream;
     private long changedNanos;
     private int crashes;
+
+    /** Whether it has not served since it was copied. If it crashes then, the data is not the cause. */
+    private boolean isFreshCopy;
+
     private long rewoundEpoch;
 
-    private record Published(Report report, String activity, long nanos) {}
+    /** @param sinceNanos since when it has had this role in this epoch */
+    private record Published(Report report, String activity, long nanos, long sinceNanos) {}
 
     /** Holds the state that is discarded when the server's process exits. */
     private static final class Run {
@@ -84,6 +105,8 @@ final class Instance implements AutoCloseable {
         private final Standby standby;
         private volatile @Nullable Primary primary;
         private Optional<Position> fenced = Optional.empty();
+        private long candidacy;
+        private boolean checked;
 
         Run(Server server, Ticker ticker) {
             this.server = server;
@@ -94,7 +117,7 @@ final class Instance implements AutoCloseable {
     Instance(Instances host, Database database, DataDirectory data) {
         this.host = host;
         this.node = host.node();
-        this.createdNanos = node.environment().ticker().nanos();
+
         this.site = node.cluster().self();
         this.database = database;
         this.data = data;
@@ -104,7 +127,8 @@ final class Instance implements AutoCloseable {
                 SlowStatements.recordedFor(DatabaseKind.KIND.id(database.name()), node.services()));
         this.admission = new Admission(data);
         this.published = unavailable("starting");
-        this.maintenance = new Maintenance(node, host.catalog(), database, data, () -> published.report);
+        this.maintenance = new Maintenance(host, database, data, () -> published.report);
+        this.integrity = new Integrity(host, database, data, () -> published.report);
         this.job = node.jobs().every("replica", POLL_INTERVAL, this::poll);
     }
 
@@ -124,6 +148,10 @@ final class Instance implements AutoCloseable {
         return maintenance;
     }
 
+    Integrity integrity() {
+        return integrity;
+    }
+
     void trigger() {
         job.trigger();
         maintenance.trigger();
@@ -132,6 +160,34 @@ final class Instance implements AutoCloseable {
     void restart() {
         restartRequested.set(true);
         job.trigger();
+    }
+
+    void rebuild() {
+        rebuildRequested = true;
+        job.trigger();
+    }
+
+    void acceptLoss() {
+        data.flushed().forget();
+        integrity.reset();
+        if (unusable != null) {
+            unusable = null;
+            restart();
+        }
+    }
+
+    boolean wasRebuilt() {
+        return rebuiltNanos.stream()
+                .anyMatch(nanos -> node.environment().ticker().since(nanos).compareTo(REBUILD_SHOWN) < 0);
+    }
+
+    private boolean isUnusable(Corruption.Kind kind) {
+        Corruption current = unusable;
+        return current != null && current.kind() == kind;
+    }
+
+    private Optional<Corruption> corruption() {
+        return Optional.ofNullable(unusable).or(integrity::corruption);
     }
 
     Optional<Primary> primary() {
@@ -150,21 +206,26 @@ final class Instance implements AutoCloseable {
                 && node.environment().ticker().since(last.nanos).compareTo(REPORT_TTL) > 0) {
             last = unavailable("not responding");
         }
+        boolean hasWaited = last.report.role() == Report.Role.FENCED
+                && node.environment().ticker().since(last.sinceNanos).compareTo(RESTART_TIMEOUT) > 0;
+        Optional<Corruption> corruption = corruption();
         return new InstanceStatus(
                 last.report,
                 last.activity,
-                error.isEmpty() ? maintenance.damage() : error,
+                error.isEmpty() ? corruption.map(Corruption::reason).orElseGet(maintenance::damage) : error,
                 maintenance.error(),
                 starts.get(),
                 lag().map(Duration::toMillis).orElse(null),
                 maintenance.archiveDelay().toMillis(),
-                !served && node.environment().ticker().since(createdNanos).compareTo(RESTART_TIMEOUT) < 0);
+                !caughtUp && !hasWaited,
+                primary().map(Primary::committed).orElseGet(() -> host.catalog().committed(database.id())),
+                corruption.orElse(null));
     }
 
     private Published unavailable(String activity) {
         Replica self = data.identity().map(DataDirectory.Identity::replica).orElse(null);
         return new Published(
-                new Report(self, database.topology().epoch(), Report.Role.STARTING, Position.UNKNOWN), activity, 0);
+                new Report(self, database.topology().epoch(), Report.Role.STARTING, Position.UNKNOWN), activity, 0, 0);
     }
 
     private void announce(String activity) {
@@ -175,7 +236,8 @@ final class Instance implements AutoCloseable {
     private void publish(Report report, String activity) {
         long now = node.environment().ticker().nanos();
         boolean changed = !activity.equals(published.activity);
-        published = new Published(report, activity, now);
+        boolean sameRole = report.role() == published.report.role() && report.epoch() == published.report.epoch();
+        published = new Published(report, activity, now, sameRole ? published.sinceNanos : now);
         if (changed) {
             LOG.info("Database {} in epoch {}: {}", database.name(), report.epoch(), activity);
             changedNanos = now;
@@ -195,7 +257,7 @@ final class Instance implements AutoCloseable {
         database = current.get();
         Duration pause;
         try {
-            step();
+            stepOrStop();
             boolean settled = published.report.role().compareTo(Report.Role.STANDBY) >= 0 && database.isSettled();
             pause = settled || node.environment().ticker().since(changedNanos).compareTo(TRANSITION) > 0
                     ? POLL_INTERVAL
@@ -212,6 +274,21 @@ final class Instance implements AutoCloseable {
         Optional.ofNullable(job).ifPresent(started -> started.setInterval(interval));
     }
 
+    /** A server that cannot read its own catalog counts as crashed, unless no other replica could take its place. */
+    private void stepOrStop() {
+        try {
+            step();
+        } catch (PostgresException e) {
+            if (e.isCorruption() && database.topology().recorded().voters().size() > 1) {
+                stop(Duration.ZERO);
+                if (++crashes >= CRASHES_BEFORE_CLONE) {
+                    unusable = new Corruption(Corruption.Kind.UNREADABLE, String.valueOf(e.getMessage()));
+                }
+            }
+            throw e;
+        }
+    }
+
     private void step() {
         Topology topology = database.topology();
         if (upstream != null && upstream.epoch() != topology.epoch()) {
@@ -219,13 +296,18 @@ final class Instance implements AutoCloseable {
             upstream = null;
         }
         checkServer();
+        recoverIdentity();
         Optional<Position> fenced = Optional.ofNullable(run).flatMap(current -> current.fenced);
         Step step = data.identity()
                 .filter(_ -> !needsClone())
                 .map(own -> Step.next(
                         topology,
                         new Step.Local(
-                                own.replica(), primary().map(Primary::epoch).orElse(0L), own.joined(), fenced)))
+                                own.replica(),
+                                primary().map(Primary::epoch).orElse(0L),
+                                own.joined(),
+                                fenced,
+                                run == null ? 0 : run.candidacy)))
                 .orElseGet(() -> Step.withoutData(
                         topology,
                         site.node().name(),
@@ -236,6 +318,7 @@ final class Instance implements AutoCloseable {
             case CLONE -> cloneFromPrimary();
             case FENCE -> fence();
             case PROMOTE -> promote();
+            case RESIGN -> announce("waiting for a new epoch");
             case LEAD -> lead();
             case DEMOTE -> demote();
             case JOIN -> join(fenced.orElseThrow());
@@ -259,12 +342,28 @@ final class Instance implements AutoCloseable {
             stop(Duration.ZERO);
             throw new PostgresException("PostgreSQL did not respond to a new connection, and was killed");
         }
+        if (current.server.takeHint(Server.Event.DAMAGED_FILE)) {
+            integrity.suspect();
+        }
         if (current.primary == null && restartRequested.getAndSet(false)) {
             stop(SHUTDOWN_TIMEOUT);
         } else if (current.primary == null) {
-            admission.serveStandby(
-                    lag().filter(lag -> lag.compareTo(host.config().lagMax()) <= 0)
-                            .isPresent());
+            boolean recent = lag().filter(lag -> lag.compareTo(host.config().lagMax()) <= 0)
+                    .isPresent();
+            admission.serveStandby(recent && current.checked && corruption().isEmpty());
+        }
+    }
+
+    /** A replica whose identity file is damaged counts as lost. But if the database has only one voter, this must be it. */
+    private void recoverIdentity() {
+        if (data.identity().isPresent() || !data.hasIdentityFile()) {
+            return;
+        }
+        List<Replica> voters = database.topology().recorded().voters();
+        if (voters.size() == 1 && voters.getFirst().node().equals(site.node().name())) {
+            data.identify(DataDirectory.Identity.of(voters.getFirst(), 0));
+        } else {
+            unusable = new Corruption(Corruption.Kind.UNREADABLE, "its identity file is damaged");
         }
     }
 
@@ -273,11 +372,23 @@ final class Instance implements AutoCloseable {
      * directory that was initialized but not elected belongs to another server.
      */
     private boolean needsClone() {
+        Topology topology = database.topology();
+        if (!topology.elected() || topology.isPrimaryOn(site.node().name())) {
+            rebuildRequested = false;
+            return false;
+        }
         boolean foreign = data.identity().orElseThrow().joined() == 0
-                && !database.topology().recorded().voters().contains(self());
-        return database.topology().elected()
-                && !database.topology().isPrimaryOn(site.node().name())
-                && (foreign || crashes == CRASHES_BEFORE_CLONE || (run != null && run.standby.lacksWal()));
+                && !topology.recorded().voters().contains(self());
+        return foreign
+                || rebuildRequested
+                || keepsCrashing()
+                || (run != null && run.standby.lacksWal())
+                || (integrity.corruption().isPresent()
+                        && new Health(database, host.peers().survey(database)).canSpare(self()));
+    }
+
+    private boolean keepsCrashing() {
+        return crashes >= CRASHES_BEFORE_CLONE && !isFreshCopy;
     }
 
     private Replica self() {
@@ -288,7 +399,7 @@ final class Instance implements AutoCloseable {
         String name = site.node().name();
         String id =
                 "%.40s-%016x".formatted(name, node.environment().randomness().nextLong());
-        data.identify(new DataDirectory.Identity(new Replica(name, site.region(), id), joined));
+        data.identify(DataDirectory.Identity.of(new Replica(name, site.region(), id), joined));
     }
 
     private Run started(Map<String, String> parameters) {
@@ -308,9 +419,24 @@ final class Instance implements AutoCloseable {
     private void stop(Duration grace) {
         admission.closeClients();
         if (run != null) {
+            boolean orderlyPrimary = run.primary != null && grace.isPositive();
             run.server.stop(grace);
             run = null;
             announce("stopped");
+            if (orderlyPrimary) {
+                lowerParameters();
+            }
+        }
+    }
+
+    private void lowerParameters() {
+        try {
+            data.lowerParameters(Parameters.of(database));
+        } catch (PostgresException e) {
+            LOG.warn(
+                    "Database {} keeps its higher parameters until the next restart: {}",
+                    database.name(),
+                    e.getMessage());
         }
     }
 
@@ -344,27 +470,63 @@ final class Instance implements AutoCloseable {
             announce("cloning");
             Refusal.unless(!node.diskAlarm().wasAtReserve(), "the disk is full, except for node.disk-reserve");
             connectUpstream();
+            keepDivergedWal();
             data.cloneFromPrimary();
             identifyAnew(database.topology().epoch());
-            // If it crashes again, the data is not the cause.
-            crashes = CRASHES_BEFORE_CLONE + 1;
+            if (!rebuildRequested && (corruption().isPresent() || keepsCrashing())) {
+                rebuiltNanos = OptionalLong.of(node.environment().ticker().nanos());
+            }
+            rebuildRequested = false;
+            unusable = null;
+            integrity.reset();
+            isFreshCopy = true;
+        }
+    }
+
+    private void keepDivergedWal() {
+        int segments = new DivergedWal(data, node.environment().disk())
+                .keep(database.topology().epoch());
+        if (segments > 0) {
+            LOG.info(
+                    "Database {} keeps {} that the primary may lack in {}",
+                    database.name(),
+                    Formats.count(segments, "WAL segment"),
+                    data.folder().resolve("diverged"));
         }
     }
 
     private void fence() {
         Run current = started(Standby.fenced(database));
-        Optional<Position> position = current.standby.fence(database);
+        Optional<Position> position = !isUnusable(Corruption.Kind.UNREADABLE)
+                ? current.standby.fence(
+                        database, self().equals(database.topology().lastPrimary()))
+                : Optional.of(Position.UNKNOWN);
         if (position.isEmpty()) {
             publish(unavailable("").report, "recovering");
         } else if (current.standby.dropUnreachedTimelines(position.get())) {
             stop(SHUTDOWN_TIMEOUT);
         } else {
-            current.fenced = position;
-            publishFenced(position.get());
+            current.fenced = Optional.of(verified(position.get()));
+            publishFenced(current.fenced.get());
         }
     }
 
+    /** A replica that has lost WAL has no position: it may have acknowledged commits beyond the one that it has recorded. */
+    private Position verified(Position end) {
+        Position flushed = new Position(end.timeline(), data.flushed().lsn());
+        if (!end.isKnown() || !end.isBefore(flushed)) {
+            return end;
+        }
+        String reason = "its WAL is damaged: it ends at " + end.lsnText() + ", but had reached " + flushed.lsnText();
+        LOG.error("The replica of database {} takes no part in elections, because {}", database.name(), reason);
+        unusable = new Corruption(Corruption.Kind.INCOMPLETE, reason);
+        return Position.UNKNOWN;
+    }
+
     private void publishFenced(Position position) {
+        if (run != null && !database.topology().elected()) {
+            run.candidacy = database.topology().epoch();
+        }
         publish(new Report(self(), database.topology().epoch(), Report.Role.FENCED, position), "waiting for a primary");
     }
 
@@ -372,7 +534,8 @@ final class Instance implements AutoCloseable {
         Run current = Objects.requireNonNull(run);
         long epoch = database.topology().epoch();
         try {
-            data.identify(new DataDirectory.Identity(self(), epoch));
+            data.identify(DataDirectory.Identity.of(self(), epoch));
+            current.checked = false;
             current.primary = Primary.promote(current.server, self(), epoch);
         } finally {
             if (current.primary == null) {
@@ -383,20 +546,34 @@ final class Instance implements AutoCloseable {
     }
 
     private void lead() {
+        Run current = Objects.requireNonNull(run);
         Report report = primary()
                 .orElseThrow()
                 .lead(database, node.diskAlarm().refusal().isPresent());
+        if (!current.checked) {
+            // A write to a shortened table would overwrite the standbys' pages. They may have to catch up for the
+            // check.
+            admission.servePrimary(report.epoch(), false);
+            integrity.checkBeforeServing(database, true);
+            current.checked = true;
+        }
+        caughtUp = true;
+        boolean incomplete = integrity
+                .corruption()
+                .filter(found -> found.kind() == Corruption.Kind.INCOMPLETE)
+                .isPresent();
         // Then it may have been deposed without knowing, and its clients would read old data.
         boolean isolated = !database.topology().target().isMetBy(report.caughtUp())
                 && node.store().group().leader().isEmpty();
-        admission.servePrimary(report.epoch(), !isolated);
+        admission.servePrimary(report.epoch(), !isolated && !incomplete);
         publishServing(report, "primary");
     }
 
     private void publishServing(Report report, String activity) {
         error = "";
         crashes = 0;
-        served = true;
+        isFreshCopy = false;
+        unusable = null;
         publish(report, activity);
     }
 
@@ -412,12 +589,16 @@ final class Instance implements AutoCloseable {
 
     private void join(Position position) {
         long epoch = database.topology().epoch();
-        Optional<Boolean> admitted = host.peers().offer(database, position);
+        Optional<Boolean> admitted = isUnusable(Corruption.Kind.AHEAD)
+                ? Optional.empty()
+                : host.peers().offer(database, position);
         if (admitted.isEmpty()) {
             publishFenced(position);
         } else if (admitted.get()) {
-            data.identify(new DataDirectory.Identity(self(), epoch));
+            data.identify(DataDirectory.Identity.of(self(), epoch));
             follow();
+        } else if (position.isKnown() && database.topology().isContradictedBy(position)) {
+            refuseToJoin(position);
         } else if (rewoundEpoch == epoch || !position.isKnown()) {
             cloneFromPrimary();
         } else {
@@ -425,20 +606,36 @@ final class Instance implements AutoCloseable {
             stop(REWIND_SHUTDOWN_TIMEOUT);
             announce("rewinding");
             connectUpstream();
+            keepDivergedWal();
             data.rewind(epoch);
         }
+    }
+
+    private void refuseToJoin(Position position) {
+        String reason = "it has WAL up to " + position.lsnText()
+                + " that a damaged primary had lost, which may include acknowledged commits. "
+                + "Copy its files if you need them, and then run meridian sql rebuild";
+        LOG.error("The replica of database {} does not follow the primary, because {}", database.name(), reason);
+        unusable = new Corruption(Corruption.Kind.AHEAD, reason);
+        publishFenced(position);
     }
 
     private void follow() {
         Optional.ofNullable(run).ifPresent(current -> current.fenced = Optional.empty());
         connectUpstream();
-        Standby standby = started(Standby.following(database, self())).standby;
+        Run current = started(Standby.following(database, self()));
+        Standby standby = current.standby;
         if (standby.needsRestart()) {
             stop(SHUTDOWN_TIMEOUT);
             return;
         }
         Report report = standby.follow(database, self());
         if (report.role() == Report.Role.STANDBY) {
+            if (!current.checked) {
+                integrity.checkBeforeServing(database, false);
+                current.checked = true;
+            }
+            caughtUp = caughtUp || standby.lag().isPresent();
             checkServer();
             publishServing(report, "standby");
         } else {
@@ -450,6 +647,7 @@ final class Instance implements AutoCloseable {
     public void close() {
         job.close();
         maintenance.close();
+        integrity.close();
         if (primary().isPresent()) {
             host.pools().pauseAll(database);
         }

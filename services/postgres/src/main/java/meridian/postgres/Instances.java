@@ -103,9 +103,16 @@ final class Instances implements AutoCloseable {
                         0,
                         null,
                         0,
-                        false)));
+                        false,
+                        null,
+                        null)));
         running.forEach((id, instance) -> all.put(id, instance.status()));
         return all;
+    }
+
+    /** Returns whether a replica on this node was damaged, and was replaced a short time ago. */
+    boolean anyRebuilt() {
+        return running.values().stream().anyMatch(Instance::wasRebuilt);
     }
 
     void trigger() {
@@ -126,31 +133,30 @@ final class Instances implements AutoCloseable {
 
     private void start(Database database) {
         try {
-            Installation installation = installations().stream()
-                    .filter(each -> each.major() == database.major())
-                    .findFirst()
-                    .orElseThrow(() -> new PostgresException("PostgreSQL " + database.major() + " is not installed"));
-            running.put(
-                    database.id(),
-                    new Instance(
-                            this,
-                            database,
-                            new DataDirectory(
-                                    folder(database.id()),
-                                    database.password(),
-                                    installation,
-                                    config,
-                                    node.environment(),
-                                    node.sandboxes())));
+            DataDirectory.delete(
+                    TrialRestores.folder(folder(database.id())),
+                    node.environment().disk());
+            running.put(database.id(), new Instance(this, database, open(database, folder(database.id()))));
             errors.remove(database.id());
         } catch (PostgresException | UncheckedIOException e) {
             errors.put(database.id(), String.valueOf(e.getMessage()));
         }
     }
 
+    DataDirectory open(Database database, Path folder) {
+        Installation installation = installations().stream()
+                .filter(each -> each.major() == database.major())
+                .findFirst()
+                .orElseThrow(() -> new PostgresException("PostgreSQL " + database.major() + " is not installed"));
+        return new DataDirectory(
+                folder, database.password(), installation, config, node.environment(), node.sandboxes());
+    }
+
     private void remove(String id) {
         errors.remove(id);
         Optional.ofNullable(running.remove(id)).ifPresent(Instance::close);
+        DataDirectory.delete(
+                TrialRestores.folder(folder(id)), node.environment().disk());
         DataDirectory.delete(folder(id), node.environment().disk());
     }
 

@@ -2,10 +2,11 @@ package meridian.postgres;
 
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import meridian.access.Access;
@@ -18,6 +19,7 @@ import meridian.postgres.backup.Backups;
 import meridian.postgres.backup.WalArchiver;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
+import meridian.postgres.catalog.TrialRestore;
 import meridian.postgres.failover.Report;
 import meridian.postgres.server.DataDirectory;
 import meridian.postgres.server.PostgresException;
@@ -28,7 +30,7 @@ import meridian.server.Refusal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A replica's work that must not delay a failover: roles, the WAL archive and base backups. */
+/** A replica's work that must not delay a failover: roles, the WAL archive, base backups and trial restores. */
 final class Maintenance implements AutoCloseable {
     static final String NO_FILES = "Backups require the files component, which is disabled.";
 
@@ -36,6 +38,7 @@ final class Maintenance implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration BACKUP_RETRY = Duration.ofSeconds(30);
 
+    private final Instances host;
     private final NodeContext node;
     private final Catalog catalog;
     private final Database first;
@@ -50,11 +53,14 @@ final class Maintenance implements AutoCloseable {
     private final Map<String, String> errors = new ConcurrentSkipListMap<>();
     private volatile List<String> missing = List.of();
     private List<?> reconciled = List.of();
-    private OptionalLong backupFailed = OptionalLong.empty();
 
-    Maintenance(NodeContext node, Catalog catalog, Database first, DataDirectory data, Supplier<Report> report) {
-        this.node = node;
-        this.catalog = catalog;
+    /** When each action of the backup job has last failed. */
+    private final Map<String, Long> failedNanos = new HashMap<>();
+
+    Maintenance(Instances host, Database first, DataDirectory data, Supplier<Report> report) {
+        this.host = host;
+        this.node = host.node();
+        this.catalog = host.catalog();
         this.first = first;
         this.data = data;
         this.report = report;
@@ -71,7 +77,10 @@ final class Maintenance implements AutoCloseable {
                         .every(
                                 "backup",
                                 INTERVAL,
-                                () -> ifPrimary().ifPresentOrElse(this::backUp, () -> errors.remove("back up"))));
+                                () -> ifPrimary()
+                                        .ifPresentOrElse(
+                                                this::backUp,
+                                                () -> errors.keySet().removeAll(failedNanos.keySet()))));
     }
 
     void trigger() {
@@ -79,7 +88,12 @@ final class Maintenance implements AutoCloseable {
     }
 
     String error() {
-        return String.join("; ", errors.values());
+        List<String> all = new ArrayList<>(errors.values());
+        if (report.get().role() == Report.Role.PRIMARY
+                && catalog.trialRestore(first.id()).filter(TrialRestore::failed).isPresent()) {
+            all.add("The last trial restore has failed: see the log of the primary's node");
+        }
+        return String.join("; ", all);
     }
 
     /** Returns what keeps clients from using a primary that runs; empty if nothing does. */
@@ -120,8 +134,10 @@ final class Maintenance implements AutoCloseable {
     }
 
     private void archiveWal() {
-        Report.Role role = report.get().role();
-        if (role != Report.Role.STARTING) {
+        Report own = report.get();
+        Report.Role role = own.role();
+        // The WAL of a replica without a position may be damaged.
+        if (role != Report.Role.STARTING && own.position().isKnown()) {
             catalog.current(first)
                     .ifPresent(database -> attempt(
                             "archive WAL",
@@ -140,21 +156,32 @@ final class Maintenance implements AutoCloseable {
     }
 
     private void backUp(Database database) {
+        if (!database.topology().target().isMetBy(report.get().caughtUp())) {
+            return;
+        }
+        Optional<Archive> archive = Archive.of(node, first.id());
+        attemptWithPause("back up", () -> {
+            Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, NO_FILES);
+            archive.ifPresent(found -> new Backups(
+                            database, data, found, catalog, node.environment().clock())
+                    .run());
+        });
+        attemptWithPause(
+                "try a restore",
+                () -> archive.ifPresent(
+                        found -> new TrialRestores(host, database, data).runIfDue(found, this::archiveNow)));
+    }
+
+    private void attemptWithPause(String action, Runnable work) {
         Ticker ticker = node.environment().ticker();
-        if (database.topology().target().isMetBy(report.get().caughtUp())
-                && backupFailed.stream().allMatch(failed -> ticker.since(failed).compareTo(BACKUP_RETRY) > 0)) {
-            Optional<Archive> archive = Archive.of(node, first.id());
-            boolean succeeded = attempt("back up", () -> {
-                Refusal.unless(archive.isPresent() || database.spec().retentionMillis() == 0, NO_FILES);
-                archive.ifPresent(found -> new Backups(
-                                database,
-                                data,
-                                found,
-                                catalog,
-                                node.environment().clock())
-                        .run());
-            });
-            backupFailed = succeeded ? OptionalLong.empty() : OptionalLong.of(ticker.nanos());
+        Long failed = failedNanos.get(action);
+        if (failed != null && ticker.since(failed).compareTo(BACKUP_RETRY) <= 0) {
+            return;
+        }
+        if (attempt(action, work)) {
+            failedNanos.remove(action);
+        } else {
+            failedNanos.put(action, ticker.nanos());
         }
     }
 

@@ -3,6 +3,7 @@ package meridian.postgres;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,12 +26,14 @@ import meridian.postgres.server.PostgresException;
 import meridian.postgres.server.Roles;
 import meridian.postgres.server.Server;
 import meridian.postgres.server.SqlSession;
+import meridian.postgres.verify.Verifier;
 
 /** The calls between nodes, with their handlers. All methods block. */
 final class Peers {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration ARCHIVE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration SWITCHOVER_CHECK_TIMEOUT = Duration.ofSeconds(30);
     private static final String TABLES = """
             SELECT schemaname || '.' || s.relname, greatest(n_live_tup, reltuples::bigint, 0) FROM pg_stat_user_tables s JOIN pg_class c ON c.oid = relid
             ORDER BY 2 DESC, 1 LIMIT 100""";
@@ -45,6 +48,10 @@ final class Peers {
     private final Rpc<Named, Boolean> has;
     private final Rpc<Named, Boolean> ensure;
     private final Rpc<String, Boolean> restart;
+    private final Rpc<String, Boolean> rebuild;
+    private final Rpc<String, Boolean> acceptLoss;
+    private final Rpc<Database, String> verify;
+    private final Rpc<Comparison, Verifier.Answer> compare;
     private final Rpc<String, String> archive;
     private final Rpc<String, String[]> log;
 
@@ -52,6 +59,8 @@ final class Peers {
 
     /** A database within the server that has this id. */
     private record Named(String server, String database) {}
+
+    private record Comparison(String database, Verifier.Question question) {}
 
     private record Offer(String database, long epoch, Position position) {}
 
@@ -103,6 +112,22 @@ final class Peers {
             local.require(id).restart();
             return true;
         });
+        this.rebuild = serve("rebuild", String.class, Boolean.class, id -> {
+            local.require(id).rebuild();
+            return true;
+        });
+        this.acceptLoss = serve("accept-loss", String.class, Boolean.class, id -> {
+            local.require(id).acceptLoss();
+            return true;
+        });
+        this.verify = serve(
+                "verify",
+                Database.class,
+                String.class,
+                database -> local.require(database.id()).integrity().checkBeforeSwitchover(database));
+        this.compare = cluster.rpc(
+                Rpc.Spec.bulk("postgres-compare", Comparison.class, Verifier.Answer.class),
+                call -> local.require(call.database).integrity().answer(call.question));
         this.archive = serve(
                 "archive",
                 String.class,
@@ -218,6 +243,32 @@ final class Peers {
 
     boolean restart(Database database, String host) {
         return PostgresException.await(restart.call(new NodeId(host), database.id(), TIMEOUT));
+    }
+
+    boolean rebuild(Database database, String host) {
+        return PostgresException.await(rebuild.call(new NodeId(host), database.id(), TIMEOUT));
+    }
+
+    /** Lets a replica take part in elections although it is damaged. A node of version 1.0 does so anyway. */
+    void acceptLoss(Database database, String host) {
+        PostgresException.await(acceptLoss.callEach(List.of(new NodeId(host)), database.id(), TIMEOUT));
+    }
+
+    /** Checks a standby's files. Returns the damage that it has found in time; empty for none. */
+    String verify(Database database, String host) {
+        NodeId standby = new NodeId(host);
+        return PostgresException.await(verify.callEach(List.of(standby), database, SWITCHOVER_CHECK_TIMEOUT))
+                .getOrDefault(standby, "");
+    }
+
+    /** Returns the answers of the other replicas that respond, by node. */
+    Map<String, Verifier.Answer> compare(Database database, Verifier.Question question) {
+        Set<NodeId> others = new HashSet<>(aliveHosts(database));
+        others.remove(cluster.self().node());
+        Map<String, Verifier.Answer> answers = new TreeMap<>();
+        PostgresException.await(compare.callEach(others, new Comparison(database.id(), question), TIMEOUT))
+                .forEach((host, answer) -> answers.put(host.name(), answer));
+        return answers;
     }
 
     String[] log(Database database, String host) {

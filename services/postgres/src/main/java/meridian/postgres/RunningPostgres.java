@@ -29,6 +29,7 @@ import meridian.postgres.failover.Report;
 import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
 import meridian.postgres.server.PostgresException;
+import meridian.postgres.verify.Corruption;
 import meridian.server.MetricSource;
 import meridian.server.Refusal;
 import meridian.server.Tasks;
@@ -153,7 +154,7 @@ final class RunningPostgres implements RunningComponent {
                                 / 1e3)
                 .gauge(
                         "meridian.postgres.backups.failing",
-                        "Replicas on this node whose backup or WAL archiving fails",
+                        "Replicas on this node whose backup, trial restore or WAL archiving fails",
                         RunningPostgres::failingBackups)
                 .gauge(
                         "meridian.postgres.backup.overdue.seconds",
@@ -199,6 +200,17 @@ final class RunningPostgres implements RunningComponent {
             status = status.with(listed(Problem.warning(
                     "A PostgreSQL replica fails on " + node.links().self(), "The node keeps retrying.")));
         }
+        if (local.stream().anyMatch(each -> each.has(Corruption.Kind.AHEAD))) {
+            status = status.with(listed(Problem.critical(
+                    "A PostgreSQL database may have lost commits",
+                    "The replica on " + node.links().self()
+                            + " has WAL that a damaged primary had lost. It is kept as it is.")));
+        }
+        if (instances.anyRebuilt()) {
+            status = status.with(Problem.warning(
+                    "A PostgreSQL replica on " + node.links().self() + " was damaged, and was rebuilt",
+                    "The node's log has the cause. Check that machine's disk and memory."));
+        }
         if (instances.pools().anyFails()) {
             status = status.with(Problem.warning(
                     "PgBouncer fails on " + node.links().self(),
@@ -207,7 +219,7 @@ final class RunningPostgres implements RunningComponent {
         if (failingBackups(local) > 0) {
             status = status.with(listed(Problem.warning(
                     "PostgreSQL's backups fail on " + node.links().self(),
-                    "WAL accumulates on the disk until it is archived.")));
+                    "The newest backup may not be restorable, and WAL accumulates on the disk until it is archived.")));
         }
         return Optional.of(status);
     }

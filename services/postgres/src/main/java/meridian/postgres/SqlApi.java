@@ -33,6 +33,11 @@ public final class SqlApi {
     public static final ApiCall<OnNode, Boolean> RESTART = new ApiCall<>(
             "POST databases/{name}/restart", "Begins to restart one replica.", OnNode.class, Boolean.class);
 
+    public static final ApiCall<Rebuild, Boolean> REBUILD = new ApiCall<>(
+            "POST databases/{name}/rebuild",
+            "Begins to replace a standby with a new copy of the primary.",
+            Rebuild.class,
+            Boolean.class);
     public static final ApiCall<OnNode, String[]> LOGS = new ApiCall<>(
             "GET databases/{name}/logs", "Returns the end of a server's log.", OnNode.class, String[].class);
 
@@ -72,6 +77,10 @@ public final class SqlApi {
 
             @JsonPropertyDescription("The replica (default: the primary).") @Nullable
             String node) {}
+
+    public record Rebuild(
+            String name,
+            @JsonPropertyDescription("The standby.") String node) {}
 
     /** The read-write port of the node that responds. */
     public record Endpoint(String host, int port, boolean tls, String error) {}

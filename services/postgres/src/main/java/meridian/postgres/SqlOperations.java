@@ -16,6 +16,7 @@ import meridian.component.api.Endpoints;
 import meridian.postgres.catalog.Catalog;
 import meridian.postgres.catalog.Database;
 import meridian.postgres.failover.Replica;
+import meridian.postgres.failover.Topology;
 import meridian.postgres.proxy.Frontend;
 import meridian.postgres.server.Login;
 import meridian.postgres.server.PostgresException;
@@ -26,6 +27,8 @@ final class SqlOperations {
 
     /** A standby reports a synchronized slot only with its next poll. */
     private static final Duration SLOTS_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final String CHANGED = "The database has just changed: try again.";
 
     private final Instances host;
     private final Provisioning provisioning;
@@ -62,6 +65,10 @@ final class SqlOperations {
             return wanted.acceptDataLoss() ? force(target) : switchOver(target);
         });
         forAdmins(SqlApi.RESTART, SqlApi.OnNode::name, (_, target) -> restart(target));
+        forAdmins(
+                SqlApi.REBUILD,
+                SqlApi.Rebuild::name,
+                (_, target) -> rebuild(new SqlApi.OnNode(target.name(), target.node())));
         forAdmins(
                 SqlApi.LOGS,
                 SqlApi.OnNode::name,
@@ -110,6 +117,8 @@ final class SqlOperations {
                         + (target.node() == null ? "." : " on " + target.node() + ".")));
         Poll.until(SLOTS_TIMEOUT, () -> provisioning.health(target.name()).hasSlots(successor.node()));
         provisioning.health(target.name()).requireSlotsOn(List.of(successor.node()));
+        String damage = host.peers().verify(database, successor.node());
+        Refusal.unless(damage.isEmpty(), "The replica on " + successor.node() + " is damaged: " + damage + ".");
         return replace(
                 database,
                 database.with(database.spec().withHome(successor.region()), database.nodes())
@@ -123,14 +132,22 @@ final class SqlOperations {
         Replica survivor = Optional.ofNullable(health.statuses().get(nodeOf(target)))
                 .map(status -> status.report().replica())
                 .orElseThrow(() -> new Refusal("That node does not respond, or has no data."));
-        return replace(
-                database,
-                database.with(
-                        database.topology().forcedTo(survivor, database.spec().survival())));
+        host.peers().acceptLoss(database, survivor.node());
+        Topology forced = database.topology().forcedTo(survivor, database.spec().survival());
+        Refusal.unless(catalog.replaceWithLoss(database, database.with(forced)), CHANGED);
+        return database.topology().epoch();
+    }
+
+    private boolean rebuild(SqlApi.OnNode target) {
+        Database database = catalog.require(target.name());
+        String node = nodeOf(target);
+        Refusal.unless(database.topology().elected(), "The database has no primary to copy.");
+        Refusal.unless(!database.topology().isPrimaryOn(node), node + " is the primary: switch over first.");
+        return host.peers().rebuild(database, node);
     }
 
     private long replace(Database before, Database after) {
-        Refusal.unless(catalog.replace(before, after), "The database has just changed: try again.");
+        Refusal.unless(catalog.replace(before, after), CHANGED);
         return before.topology().epoch();
     }
 

@@ -12,8 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Machine;
 import meridian.files.FilesComponent;
+import meridian.postgres.catalog.Catalog;
 import meridian.postgres.failover.Replica;
 import meridian.postgres.server.Installation;
+import meridian.postgres.server.Server;
+import meridian.postgres.server.SqlSession;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.ClusterBuilder;
 import meridian.testcluster.TestCluster;
@@ -80,6 +83,18 @@ final class Databases implements AutoCloseable {
         return query(port(node) + (readOnly ? 1 : 0), "shop", "root", cluster.ownerSecret(node), sql);
     }
 
+    /** Queries the server on a node, whatever its role. */
+    String onReplica(int node, String id, String sql) {
+        Provisioning provisioning = cluster.node(node).services().use(Provisioning.class);
+        String value = "";
+        try (SqlSession session = provisioning.host().require(id).data().session("shop", Server.QUERY_TIMEOUT)) {
+            for (String statement : sql.split("; ", -1)) {
+                value = session.value(statement);
+            }
+        }
+        return value;
+    }
+
     static String query(int port, String database, String user, String sql) {
         return query(port, database, user, "secret", sql);
     }
@@ -102,6 +117,10 @@ final class Databases implements AutoCloseable {
 
     Connection open(int node) {
         return connect(port(node), "shop", "any", "");
+    }
+
+    Catalog catalog(int node) {
+        return cluster.node(node).services().use(Provisioning.class).host().catalog();
     }
 
     Health health(int node) {

@@ -77,6 +77,9 @@ class FailoverTest {
 
         assertThat(shop.voters()).isEqualTo(before);
         await("1,3", () -> readOnly(primary, "SELECT n FROM t ORDER BY n"));
+        assertThat(ReplicaFiles.of(shop, primary, shop.health(0).database().id())
+                        .divergedWal())
+                .isNotEmpty();
     }
 
     @Test
@@ -238,7 +241,7 @@ class FailoverTest {
         loseDisk((standby + 1) % 3);
         loseDisk(primary);
         shop.cluster.start();
-        commands.until("sql list", "unavailable: a failover needs the last primary, or the data of 2 of");
+        commands.until("sql list", "unavailable: a failover needs the intact data of 2 of");
         assertThatThrownBy(() -> rows(standby)).hasMessageContaining("is unavailable");
 
         commands.done("sql switchover shop --accept-data-loss --to n" + (standby + 1));

@@ -60,7 +60,7 @@ class HealthTest {
     void the_primary_of_an_earlier_epoch_does_not_count() {
         primary(4, "n2", "n3");
 
-        assertThat(summary()).startsWith("UNAVAILABLE a failover needs the last primary, or the data of 2 of n1");
+        assertThat(summary()).startsWith("UNAVAILABLE a failover needs the intact data of 2 of n1");
     }
 
     private static Replica replica(String node) {
@@ -69,17 +69,17 @@ class HealthTest {
 
     private void primary(long epoch, String... caughtUp) {
         Report report = new Report(replica("n1"), epoch, Report.Role.PRIMARY, END, 3, List.of(caughtUp), List.of());
-        statuses.put("n1", new InstanceStatus(report, "primary", "", "", 1, null, 0, false));
+        statuses.put("n1", new InstanceStatus(report, "primary", "", "", 1, null, 0, false, null, null));
     }
 
     private void standby(Replica replica, String error) {
         Report report = new Report(replica, 5, Report.Role.STANDBY, END);
-        statuses.put(replica.node(), new InstanceStatus(report, "standby", error, "", 1, 0L, 0, false));
+        statuses.put(replica.node(), new InstanceStatus(report, "standby", error, "", 1, 0L, 0, false, null, null));
     }
 
     private String summary() {
         Quorum quorum = Quorum.of(NODES.stream().map(HealthTest::replica), Survival.ZONE);
-        Topology topology = new Topology(5, true, replica("n1"), "", quorum, quorum, 3);
+        Topology topology = new Topology(5, true, replica("n1"), "", quorum, quorum, 3, null);
         Database database = new Database(
                 "shop", "shop-1", new Password("secret"), 17, null, Spec.usual("eu", Survival.ZONE), NODES, topology);
         SqlApi.Status status = new Health(database, statuses).status(List.of(), List.of());

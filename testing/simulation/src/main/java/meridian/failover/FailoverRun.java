@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.cluster.Survival;
 import meridian.postgres.failover.Coordinator;
+import meridian.postgres.failover.Evidence;
 import meridian.postgres.failover.Position;
 import meridian.postgres.failover.Quorum;
 import meridian.postgres.failover.Replica;
@@ -22,10 +23,14 @@ import meridian.postgres.failover.Topology;
 import meridian.testkit.Scenario;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Three or five replicas on six nodes, under crashes, pauses, cuts, lost disks, moves and switchovers. Reports are late or lost, and timeouts
  * expire at random. Each primary must have all commits that earlier ones acknowledge, even after its promotion.
+ *
+ * <p>In half of the runs, a crash may also truncate the WAL of one replica at a time, or revert its disk. Elections then wait for all voters
+ * after a restart, however long that takes.
  */
 final class FailoverRun implements Scenario.Run {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
@@ -45,11 +50,16 @@ final class FailoverRun implements Scenario.Run {
 
     private Topology topology = Topology.after(1);
     private List<String> nodes = List.of();
+    private final boolean damagesDisks;
+
+    /** The server whose disk was damaged last. */
+    private @Nullable ModelServer damaged;
 
     FailoverRun(long seed, FailoverScenarios.Bug bug) {
         this.bug = bug;
         this.simulation = new Simulation(seed);
         this.random = simulation.fork();
+        this.damagesDisks = random.chance(0.5);
     }
 
     @Override
@@ -60,6 +70,7 @@ final class FailoverRun implements Scenario.Run {
         for (ModelServer server : servers) {
             repeat(100, () -> server.up, () -> server.work(random.nextInt(20)));
             repeat(200, () -> server.up && !server.paused, () -> step(server));
+            repeat(20_000, () -> true, server::takeSnapshot);
         }
         repeat(200, () -> true, this::coordinate);
         repeat(2000, this::hasFaults, this::inject);
@@ -106,7 +117,13 @@ final class FailoverRun implements Scenario.Run {
         Set<Coordinator.Timeout> expired = Stream.of(Coordinator.Timeout.values())
                 .filter(_ -> random.chance(0.2))
                 .collect(Collectors.toSet());
-        Topology next = decide(reports, expired);
+        Set<String> restarted = servers.stream()
+                .filter(server -> server.restarted
+                        && bug != FailoverScenarios.Bug.TRUSTS_RESTARTED
+                        && (damagesDisks || random.chance(0.5)))
+                .map(server -> server.name)
+                .collect(Collectors.toSet());
+        Topology next = decide(reports, expired, new Evidence(restarted, Set.of(), Position.UNKNOWN));
         later(300, () -> {
             if (topology.equals(read) && nodes.equals(placed) && !next.equals(read)) {
                 topology = next;
@@ -115,13 +132,14 @@ final class FailoverRun implements Scenario.Run {
         });
     }
 
-    private Topology decide(Map<String, Report> reports, Set<Coordinator.Timeout> expired) {
+    private Topology decide(Map<String, Report> reports, Set<Coordinator.Timeout> expired, Evidence evidence) {
         Topology seen = topology;
         if (bug == FailoverScenarios.Bug.NO_INTERSECTION && !seen.elected()) {
             Quorum all = new Quorum(seen.recorded().voters(), servers.size());
-            seen = new Topology(seen.epoch(), false, seen.lastPrimary(), "", seen.target(), all, seen.version());
+            seen = new Topology(
+                    seen.epoch(), false, seen.lastPrimary(), "", seen.target(), all, seen.version(), seen.election());
         }
-        Topology next = new Coordinator(seen, "eu", Survival.REGION, nodes, reports)
+        Topology next = new Coordinator(seen, "eu", Survival.REGION, nodes, reports, evidence)
                 .next(expired)
                 .topology();
         return bug == FailoverScenarios.Bug.NO_COVERING_QUORUM ? next.withTargetRecorded() : next;
@@ -140,11 +158,13 @@ final class FailoverRun implements Scenario.Run {
                 .filter(_ -> random.chance(0.5))
                 .map(primary -> server(primary.node()))
                 .orElseGet(() -> random.pick(servers));
-        String fault = random.pick(List.of("crash", "pause", "cut", "cut", "lost disk", "move", "switchover"));
+        String fault =
+                random.pick(List.of("crash", "pause", "cut", "cut", "lost disk", "move", "switchover", "damage"));
         simulation.fault(fault);
         simulation.note(fault + " " + victim.name);
         switch (fault) {
             case "crash" -> crash(victim);
+            case "damage" -> damage(victim);
             case "pause" -> {
                 victim.paused = true;
                 later(8000, () -> victim.paused = false);
@@ -158,14 +178,39 @@ final class FailoverRun implements Scenario.Run {
                             later(8000, () -> cuts.remove(link));
                         });
             // One at a time: a second could take the last copy of a commit.
-            case "lost disk" -> Optional.of(victim).filter(_ -> isSettled()).ifPresent(ModelServer::loseDisk);
+            case "lost disk" ->
+                Optional.of(victim).filter(_ -> isSettled() && isRepaired()).ifPresent(ModelServer::loseDisk);
             case "move" -> Optional.of(this).filter(_ -> hasAllVoters()).ifPresent(FailoverRun::place);
             default -> topology = topology.elected() ? topology.withSuccessor(victim.name) : topology;
         }
     }
 
+    private void damage(ModelServer victim) {
+        if (!damagesDisks || !isSettled() || !isRepaired()) {
+            return;
+        }
+        damaged = victim;
+        if (random.chance(0.5)) {
+            victim.revertDisk();
+        } else {
+            victim.truncateWal(1 + random.nextInt(200));
+        }
+        boolean all = random.chance(0.5);
+        for (ModelServer server : servers) {
+            server.disconnect(victim);
+            if (all || server.equals(victim)) {
+                crash(server);
+            }
+        }
+    }
+
+    private boolean isRepaired() {
+        return damaged == null || !damaged.restarted || !topology.recorded().hasVoterOn(damaged.name);
+    }
+
     private void crash(ModelServer victim) {
         victim.up = false;
+        victim.restarted = true;
         victim.stop();
         later(5000, () -> {
             victim.known = topology;
@@ -198,6 +243,12 @@ final class FailoverRun implements Scenario.Run {
         return !one.equals(other) && !cuts.contains(Set.of(one.name, other.name));
     }
 
+    void diverged(Topology known, Position end) {
+        if (bug == FailoverScenarios.Bug.NONE && damaged == null && known.isContradictedBy(end)) {
+            throw new AssertionError(end + " is taken for a loss, but no disk was damaged");
+        }
+    }
+
     void promoted(long epoch, List<Position> wal) {
         if (promotions.put(epoch, List.copyOf(wal)) != null) {
             throw new AssertionError("two promotions in epoch " + epoch);
@@ -209,6 +260,7 @@ final class FailoverRun implements Scenario.Run {
         commits.add(commit);
         promotions.tailMap(commit.timeline(), false).forEach((epoch, wal) -> require(epoch, wal, commit));
         if (bug == FailoverScenarios.Bug.NONE
+                && isRepaired()
                 && hasAllVoters()
                 && !topology.isChangingQuorum()
                 && topology.epoch() == commit.timeline()

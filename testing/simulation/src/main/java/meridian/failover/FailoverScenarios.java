@@ -27,7 +27,11 @@ public final class FailoverScenarios {
         /** A node that lost its disk answers for its former replica. */
         EMPTY_DISK_VOTES,
         /** A diverged replica follows as it is. */
-        NO_REWIND
+        NO_REWIND,
+        /** An election does not wait for the other voters after a restart. */
+        TRUSTS_RESTARTED,
+        /** A replica that has restarted since its election is promoted. */
+        NO_RESIGN
     }
 
     private static Scenario scenario(String name, Bug bug) {
@@ -43,7 +47,7 @@ public final class FailoverScenarios {
                                         + bug.name().toLowerCase(Locale.ROOT).replace('_', '-'),
                                 bug),
                         SEEDS_MAX,
-                        List.of("lacks the acknowledged commit")))
+                        List.of(bug == Bug.NO_RESIGN ? "two promotions" : "lacks the acknowledged commit")))
                 .toList();
     }
 }

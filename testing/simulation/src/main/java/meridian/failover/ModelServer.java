@@ -21,6 +21,10 @@ final class ModelServer {
     final List<Position> wal = new ArrayList<>();
     boolean up = true;
     boolean paused;
+
+    /** Whether it has not caught up with a primary since it crashed. */
+    boolean restarted;
+
     Topology known;
     Report report = new Report(null, 0, Report.Role.STARTING, Position.UNKNOWN);
 
@@ -36,6 +40,10 @@ final class ModelServer {
     private int acknowledged;
     private int barrier;
     private long barrierVersion;
+    private long candidacy;
+    private Disk snapshot = new Disk(List.of(), null, 0);
+
+    private record Disk(List<Position> wal, @Nullable Replica replica, long joined) {}
 
     ModelServer(FailoverRun run, String name, String region, Topology known) {
         this.run = run;
@@ -46,6 +54,7 @@ final class ModelServer {
 
     void stop() {
         promoted = 0;
+        candidacy = 0;
         fenced = Optional.empty();
         upstream = null;
         flushed.clear();
@@ -59,14 +68,45 @@ final class ModelServer {
         stop();
     }
 
+    void takeSnapshot() {
+        snapshot = new Disk(List.copyOf(wal), replica, joined);
+    }
+
+    void revertDisk() {
+        wal.clear();
+        wal.addAll(snapshot.wal);
+        replica = snapshot.replica;
+        joined = snapshot.joined;
+    }
+
+    void truncateWal(int records) {
+        wal.subList(Math.min(wal.size(), Math.max(1, wal.size() - records)), wal.size())
+                .clear();
+    }
+
+    /** A primary forgets what a standby has flushed when their connection ends. */
+    void disconnect(ModelServer standby) {
+        flushed.keySet().removeIf(id -> id.startsWith(standby.name));
+    }
+
     private void publish(Report.Role role) {
+        if (role == Report.Role.FENCED && !known.elected()) {
+            candidacy = known.epoch();
+        }
         report = new Report(replica, known.epoch(), role, wal.isEmpty() ? Position.UNKNOWN : wal.getLast());
     }
 
     void step(boolean first) {
         Step step = replica == null
                 ? Step.withoutData(known, name, first)
-                : Step.next(known, new Step.Local(replica, promoted, joined, fenced));
+                : Step.next(
+                        known,
+                        new Step.Local(
+                                replica,
+                                promoted,
+                                joined,
+                                fenced,
+                                run.bug == FailoverScenarios.Bug.NO_RESIGN ? known.epoch() : candidacy));
         switch (step) {
             case WAIT -> publish(fenced.isPresent() ? Report.Role.FENCED : Report.Role.STARTING);
             case INITIALIZE -> create(List.of(new Position(1, 0)));
@@ -77,6 +117,7 @@ final class ModelServer {
                 publish(Report.Role.FENCED);
             }
             case PROMOTE -> promote();
+            case RESIGN -> publish(Report.Role.STARTING);
             case LEAD -> lead();
             case DEMOTE -> stop();
             case JOIN -> primaryOf(known).ifPresent(this::join);
@@ -101,6 +142,7 @@ final class ModelServer {
 
     private void join(ModelServer primary) {
         if (!primary.wal.contains(wal.getLast()) && run.bug != FailoverScenarios.Bug.NO_REWIND) {
+            run.diverged(known, wal.getLast());
             wal.clear();
             wal.addAll(primary.wal);
             stop();
@@ -110,6 +152,7 @@ final class ModelServer {
 
     private void promote() {
         promoted = known.epoch();
+        restarted = false;
         upstream = null;
         run.promoted(promoted, wal);
         acknowledged = wal.size();
@@ -152,6 +195,7 @@ final class ModelServer {
             primaryOf(upstream).ifPresent(primary -> {
                 wal.addAll(primary.wal.subList(
                         Math.min(wal.size(), primary.wal.size()), Math.min(wal.size() + records, primary.wal.size())));
+                restarted = restarted && wal.size() < primary.wal.size();
                 primary.flushed.put(Objects.requireNonNull(replica).id(), wal.size());
             });
         }

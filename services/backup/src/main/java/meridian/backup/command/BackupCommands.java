@@ -1,6 +1,7 @@
 package meridian.backup.command;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import meridian.command.ProgressBar;
 import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.command.Waiting;
+import meridian.component.BackupSource;
 import meridian.component.Formats;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +126,13 @@ public abstract class BackupCommands extends RemoteCommand {
                 screen.print("Error: " + task.error());
             }
         });
+        for (BackupSource.Trial trial : Objects.requireNonNullElse(status.trials(), List.<BackupSource.Trial>of())) {
+            String worked = trial.succeededMillis() == 0
+                    ? "none has worked yet"
+                    : "the last that worked was at " + Instant.ofEpochSecond(trial.succeededMillis() / 1000);
+            screen.print("Trial restores of " + trial.kind() + " " + trial.name() + ": "
+                    + (trial.failing() ? "FAILING; " : "") + worked + ".");
+        }
     }
 
     @Command(

@@ -2,7 +2,6 @@ package meridian.postgres.backup;
 
 import java.io.ByteArrayInputStream;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +17,8 @@ import meridian.component.Buckets;
 import meridian.component.NodeContext;
 import meridian.component.ObjectSource;
 import meridian.postgres.catalog.Backup;
+import meridian.postgres.failover.Position;
+import meridian.postgres.server.Segments;
 import meridian.postgres.server.Timelines;
 import meridian.server.Refusal;
 
@@ -29,7 +30,6 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
 
     private static final int PAGE = 1000;
     private static final int RECORD_BYTES = 1 << 20;
-    private static final int SEGMENT_BITS = 24;
 
     /** Empty on a node without files. */
     public static Optional<Archive> of(NodeContext node, String database) {
@@ -79,8 +79,7 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
                 .filter(file -> file.compareTo(backup.firstSegment()) >= 0)
                 .toList();
         Set<Long> numbers = segments.stream().map(Archive::segmentNumber).collect(Collectors.toSet());
-        String[] halves = lsn.split("/", 2);
-        long last = (Long.parseLong(halves[0], 16) << Integer.SIZE | Long.parseLong(halves[1], 16)) >>> SEGMENT_BITS;
+        long last = Position.parseLsn(lsn) / Segments.BYTES;
         // After a failover a standby uploads the missing segments only later.
         Refusal.unless(
                 LongStream.rangeClosed(segmentNumber(backup.firstSegment()), last)
@@ -94,10 +93,8 @@ public record Archive(Buckets buckets, ObjectSource objects, String database) {
                 .forEach(name -> out.writeImmutable(key(name), file -> export(name, file)));
     }
 
-    /** A segment's name is its timeline, and the upper half and the next byte of its first LSN. */
     private static long segmentNumber(String file) {
-        return HexFormat.fromHexDigitsToLong(file, 8, 16) << (Integer.SIZE - SEGMENT_BITS)
-                | HexFormat.fromHexDigitsToLong(file, 16, 24);
+        return Segments.start(file) / Segments.BYTES;
     }
 
     private void export(String name, BackupSource.Records out) {

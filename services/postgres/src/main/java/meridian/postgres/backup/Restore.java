@@ -51,6 +51,8 @@ public record Restore(Database database, Database.Origin origin, DataDirectory d
                 "off",
                 "recovery_target_timeline",
                 timeline > Timelines.of(origin.backup().firstSegment()) ? Long.toString(timeline) : "current"));
+        // A subscription would take the changes that are meant for the source.
+        parameters.put("max_logical_replication_workers", "0");
         data.configure(parameters);
         data.shell().pipe(this::sendWal, "exec postgres");
         data.configure(Parameters.of(database));

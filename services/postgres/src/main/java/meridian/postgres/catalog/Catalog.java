@@ -3,12 +3,15 @@ package meridian.postgres.catalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
+import meridian.cluster.Table;
 import meridian.postgres.failover.PlannedRestart;
+import meridian.postgres.failover.Position;
 import meridian.server.Refusal;
 
 /** The component's rows in the system state. Reads are from the local replica. */
@@ -75,10 +78,20 @@ public final class Catalog {
 
     /** Returns false if the row has changed. */
     public boolean replace(Database before, Database after) {
+        return replace(before, after, _ -> {});
+    }
+
+    /** Replaces a database's row and forgets its {@link #committed} position. Returns false if the row has changed. */
+    public boolean replaceWithLoss(Database before, Database after) {
+        return replace(before, after, committedRow(before.id())::delete);
+    }
+
+    private boolean replace(Database before, Database after, Consumer<Table.Txn> also) {
         return state.transact(txn -> {
             boolean unchanged = row(before.name()).get(txn).equals(Optional.of(before));
             if (unchanged) {
                 row(before.name()).put(txn, after);
+                also.accept(txn);
             }
             return unchanged;
         });
@@ -90,8 +103,28 @@ public final class Catalog {
             row(name).delete(txn);
             requests(id).delete(txn);
             plannedRestart(id).delete(txn);
+            committedRow(id).delete(txn);
+            trialRestoreRow(id).delete(txn);
             txn.delete(KeyRange.prefix(Bytes.utf8(BACKUPS + id + "/")));
             tombstone(id).put(txn, false);
+        });
+    }
+
+    private JsonRow<Position> committedRow(String id) {
+        return new JsonRow<>(state, "committed/" + id, Position.class);
+    }
+
+    /** Returns a position that a quorum of the replicas has had. No replica that lacks it is elected. */
+    public Position committed(String id) {
+        return committedRow(id).get().orElse(Position.UNKNOWN);
+    }
+
+    /** Does nothing if the database has changed, since the operator may have given that position up. */
+    public void recordCommitted(Database database, Position position) {
+        state.update(txn -> {
+            if (row(database.name()).get(txn).equals(Optional.of(database))) {
+                committedRow(database.id()).put(txn, position);
+            }
         });
     }
 
@@ -149,6 +182,27 @@ public final class Catalog {
 
     public void removeBackup(String id, Backup backup) {
         state.update(backup(id, backup.id())::delete);
+    }
+
+    private JsonRow<TrialRestore> trialRestoreRow(String id) {
+        return new JsonRow<>(state, "trial-restores/" + id, TrialRestore.class);
+    }
+
+    public Optional<TrialRestore> trialRestore(String id) {
+        return trialRestoreRow(id).get();
+    }
+
+    /** Does nothing once the database is deleted. */
+    public void recordTrialRestore(Database database, TrialRestore result) {
+        state.update(txn -> {
+            if (row(database.name())
+                    .get(txn)
+                    .filter(now -> now.id().equals(database.id()))
+                    .isPresent()) {
+                trialRestoreRow(database.id()).put(txn, result);
+            }
+        });
+        state.catchUp();
     }
 
     private JsonRow<Long> requests(String id) {

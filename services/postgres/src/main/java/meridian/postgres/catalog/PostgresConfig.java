@@ -24,6 +24,8 @@ public record PostgresConfig(
         Duration failbackAfter,
         Duration replaceAfter,
         Duration restartTimeout,
+        Duration verifyEvery,
+        Duration restoreTestEvery,
         List<Integer> outboundPorts,
         boolean createOnConnect) {
     public static final PortSpec PORTS = new PortSpec("listen", 5432, 2, true);
@@ -84,6 +86,16 @@ public record PostgresConfig(
                         Kinds.DURATION,
                         "1m",
                         "How long a database waits for its primary after an orderly stop of that node, if a failover could lose logical replication slots. It accepts no writes meanwhile."),
+                fields.value(
+                        "verify-every",
+                        Kinds.DURATION,
+                        "24h",
+                        "How often each replica reads all its pages, besides after the start of its node. `0s` turns the scheduled checks off."),
+                fields.value(
+                        "restore-test-every",
+                        Kinds.DURATION,
+                        "24h",
+                        "How often the newest backup of each database is restored into a scratch server on the primary's node. `0s` turns that off."),
                 fields.values(
                         "outbound-ports",
                         Kinds.number("a port", 1, 65_535),

@@ -52,6 +52,11 @@ public final class SqlCommands {
                                         CommandEntry.of("shell", () -> new Psql()),
                                         ApiCommand.lines("logs", SqlApi.LOGS, "sql logs shop --node n2"),
                                         CommandEntry.of("restart", () -> new Restart()),
+                                        ApiCommand.change(
+                                                "rebuild",
+                                                SqlApi.REBUILD,
+                                                "sql rebuild shop n2",
+                                                _ -> "The standby is being replaced: see meridian sql show."),
                                         CommandEntry.of("switchover", () -> new Switchover()),
                                         CommandEntry.of("backup", () -> new LifecycleCommands.BackUp()),
                                         CommandEntry.of("restore", () -> new LifecycleCommands.Recover())))
@@ -174,7 +179,8 @@ public final class SqlCommands {
 
         @Override
         protected void run(ClusterConnection cluster) {
-            long epoch = SqlApi.SWITCHOVER.send(cluster, new SqlApi.Switchover(name, node, force));
+            long epoch =
+                    SqlApi.SWITCHOVER.send(cluster.waiting(RESTART_TIMEOUT), new SqlApi.Switchover(name, node, force));
             if (waiting.isSkipped()) {
                 return;
             }

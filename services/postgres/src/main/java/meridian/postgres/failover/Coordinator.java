@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -31,8 +32,8 @@ import meridian.cluster.Survival;
  *       it. This waits until enough replicas respond to finish the election, since it may stop a primary that still works.
  *   <li><b>Fence.</b> A node that sees the new epoch stops its primary, or disconnects its standby. It then reports its position, which
  *       can no longer grow.
- *   <li><b>Elect</b> the fenced voter with the greatest position, once the fenced ones include the last primary or a member of every
- *       quorum. In both cases one of them has all acknowledged commits, and the old primary cannot acknowledge any that they lack.
+ *   <li><b>Elect</b> the fenced voter with the greatest position, once the fenced ones include a member of every quorum, or
+ *       the last primary and half of the voters. In both cases one of them has all acknowledged commits, and the old primary cannot acknowledge any that they lack.
  *   <li><b>Promote and join.</b> The winner begins its timeline. Each other replica follows once its WAL is a prefix of the winner's; if it
  *       has diverged, it is rewound or copied first.
  * </ol>
@@ -53,6 +54,18 @@ import meridian.cluster.Survival;
  *       linearizable read of the topology. So a stopped primary restarts as a standby to report its position.
  * </ul>
  *
+ * <h2>Damaged disks</h2>
+ *
+ * <p>A disk can lose the end of the WAL, or return from an older snapshot, and the replica then reports too low a position. So:
+ *
+ * <ul>
+ *   <li>No server appends to a timeline after a crash. Positions stay comparable, and a replica that is ahead of the last primary on its
+ *       timeline proves that the primary is damaged. The primary then does not count.
+ *   <li>An election that depends on a restarted voter waits for all voters, until the restarted ones stop saying so after a timeout.
+ *   <li>No replica is elected that lacks the position which the store has recorded as committed.
+ *   <li>A primary with damaged pages hands over to a standby without.
+ * </ul>
+ *
  * <h2>Failures</h2>
  *
  * <ul>
@@ -67,7 +80,12 @@ import meridian.cluster.Survival;
  * @param reports of the nodes that have responded
  */
 public record Coordinator(
-        Topology topology, String home, Survival survival, List<String> nodes, Map<String, Report> reports) {
+        Topology topology,
+        String home,
+        Survival survival,
+        List<String> nodes,
+        Map<String, Report> reports,
+        Evidence evidence) {
     public enum Timeout {
         /** No primary has reported for the failover timeout, or its node is known to have stopped. */
         PRIMARY,
@@ -133,9 +151,17 @@ public record Coordinator(
     }
 
     private Decision failOver(String cause) {
-        return topology.isDecidedBy(replicas(_ -> true))
+        return topology.isDecidedBy(replicas(_ -> true), missing(_ -> true))
                 ? new Decision(topology.withNextEpoch(), cause + "; fencing the replicas")
                 : unchanged(cause + "; too few voters respond for a failover");
+    }
+
+    /** Counts the voters that may still exist, and have no such report. */
+    private long missing(Predicate<Report> wanted) {
+        List<Replica> present = replicas(wanted);
+        return topology.recorded().voters().stream()
+                .filter(voter -> mayExist(voter) && !present.contains(voter))
+                .count();
     }
 
     private List<String> connectedStandbys() {
@@ -153,6 +179,7 @@ public record Coordinator(
                         .filter(replica -> topology.isNew()
                                 ? isPlaced(replica)
                                 : topology.recorded().voters().contains(replica))
+                        .filter(replica -> !hasLostWal(replica))
                         .toList();
         boolean awaitsSuccessor = !overdue
                 && reports.containsKey(topology.successor())
@@ -161,18 +188,52 @@ public record Coordinator(
             return unchanged("waiting for the successor to be fenced");
         }
         List<String> candidates = fenced.stream().map(Replica::node).toList();
-        if (!topology.isDecidedBy(fenced)) {
+        long missing = missing(report -> report.is(Report.Role.FENCED, topology));
+        if (!topology.isDecidedBy(fenced, missing)) {
             return unchanged("waiting for more voters to be fenced than " + candidates);
+        }
+        List<Replica> trusted = fenced.stream()
+                .filter(replica -> !evidence.restarted().contains(replica.node()))
+                .toList();
+        if (missing > 0 && !topology.isDecidedBy(trusted, missing)) {
+            return unchanged("waiting for the other voters, since not enough of " + candidates + " have kept running");
         }
         Replica best = fenced.stream()
                 .max(Comparator.<Replica, Position>comparing(
                                 replica -> reportOf(replica).position())
+                        .thenComparing(this::isIntact)
                         .thenComparing(replica -> replica.node().equals(topology.successor()))
                         // Only it is sure to have all logical slots.
                         .thenComparing(replica -> replica.equals(topology.lastPrimary()))
                         .thenComparingInt(this::suitability))
                 .orElseThrow();
-        return new Decision(topology.withPrimary(best, goal()), best.node() + " has the newest WAL of " + candidates);
+        Position start = reportOf(best).position();
+        if (start.isBefore(evidence.committed())) {
+            return unchanged("none of " + candidates + " has the commits up to "
+                    + evidence.committed().lsnText());
+        }
+        boolean complete = fenced.stream().anyMatch(replica -> replica.equals(topology.lastPrimary()));
+        return new Decision(
+                topology.withPrimary(best, start, complete, goal()),
+                best.node() + " has the newest WAL of " + candidates);
+    }
+
+    /** Returns whether this is the last primary, and it has less WAL than it once had. Its epoch is the one before the election's. */
+    private boolean hasLostWal(Replica replica) {
+        if (!replica.equals(topology.lastPrimary())) {
+            return false;
+        }
+        Position own = reportOf(replica).position();
+        Election election = topology.election();
+        return (election != null && own.isBefore(election.start()))
+                || reports.values().stream()
+                        .filter(report -> report.is(Report.Role.FENCED, topology))
+                        .map(Report::position)
+                        .anyMatch(other -> other.timeline() == topology.epoch() - 1 && own.isBefore(other));
+    }
+
+    private boolean isIntact(Replica replica) {
+        return !evidence.damaged().contains(replica.node());
     }
 
     /** A database from a single node commits alone only until it has its first standby, and not again when standbys lose their data. */
@@ -209,10 +270,15 @@ public record Coordinator(
                     ? new Decision(topology.withTargetRecorded(), "the primary has confirmed the new quorum")
                     : unchanged("waiting for the primary to confirm the new quorum");
         }
+        Optional<Replica> intact =
+                caughtUp.stream().filter(this::isIntact).max(Comparator.comparingInt(this::suitability));
+        if (!isIntact(primary) && intact.isPresent() && topology.successor().isEmpty()) {
+            return new Decision(topology.withSuccessor(intact.get().node()), "the primary is damaged");
+        }
         return caughtUp.stream()
                 .filter(_ -> topology.successor().isEmpty()
                         && (isPlaced(primary) ? failback : caughtUp.size() == nodes.size()))
-                .filter(replica -> suitability(replica) > suitability(primary))
+                .filter(replica -> isIntact(replica) && suitability(replica) > suitability(primary))
                 .filter(replica -> reportOf(replica).hasSlotsOf(report))
                 .max(Comparator.comparingInt(this::suitability))
                 .map(replica -> new Decision(

@@ -17,6 +17,10 @@ public record Position(long timeline, long lsn) implements Comparable<Position> 
         return "%X/%X".formatted(lsn >>> Integer.SIZE, (int) lsn);
     }
 
+    public boolean isBefore(Position other) {
+        return compareTo(other) < 0;
+    }
+
     public boolean isKnown() {
         return timeline > 0;
     }

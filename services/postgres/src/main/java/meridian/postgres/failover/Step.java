@@ -12,6 +12,8 @@ public enum Step {
     /** Disconnect from the primary, and determine the position. */
     FENCE,
     PROMOTE,
+    /** Ask for a new epoch. A replica that has restarted since its election may have been promoted, on a disk that has forgotten it. */
+    RESIGN,
     /** Apply the target quorum, and confirm it. */
     LEAD,
     /** Stop the server. */
@@ -24,8 +26,9 @@ public enum Step {
      * @param promoted the epoch in which the running server was promoted; 0 for a standby
      * @param joined the last epoch of which it has joined the primary
      * @param fenced its position, if it has not connected to a primary since that was determined
+     * @param candidacy the last election in which the running server has reported that position
      */
-    public record Local(Replica replica, long promoted, long joined, Optional<Position> fenced) {}
+    public record Local(Replica replica, long promoted, long joined, Optional<Position> fenced, long candidacy) {}
 
     /** @param first whether this is the first node of the placement */
     public static Step withoutData(Topology topology, String node, boolean first) {
@@ -43,9 +46,13 @@ public enum Step {
         if (topology.elected() && !local.replica.equals(topology.lastPrimary())) {
             return ofStandby(topology, local);
         }
-        return local.fenced
-                .map(position -> isPromotable(topology, position) ? PROMOTE : WAIT)
-                .orElse(FENCE);
+        if (local.fenced.isEmpty()) {
+            return FENCE;
+        }
+        if (!isPromotable(topology, local.fenced.get())) {
+            return WAIT;
+        }
+        return local.candidacy == topology.epoch() ? PROMOTE : RESIGN;
     }
 
     private static Step ofStandby(Topology topology, Local local) {
@@ -55,8 +62,12 @@ public enum Step {
         return local.fenced.isEmpty() ? FENCE : JOIN;
     }
 
-    /** A primary that has restarted has used up its epoch. */
+    /** A primary that has restarted has used up its epoch. One that has lost WAL since its report was elected in error. */
     static boolean isPromotable(Topology topology, Position position) {
-        return topology.elected() && position.isKnown() && position.timeline() < topology.epoch();
+        Election election = topology.election();
+        return topology.elected()
+                && position.isKnown()
+                && position.timeline() < topology.epoch()
+                && (election == null || !position.isBefore(election.start()));
     }
 }

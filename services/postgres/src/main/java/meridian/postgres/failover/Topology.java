@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param target the quorum that the primary has to wait for
  * @param recorded covers each quorum that a primary may still be using
  * @param version changes with the target
+ * @param election null at first, after a forced switchover, and if a node of version 1.0 has stored the topology
  */
 public record Topology(
         long epoch,
@@ -24,11 +25,12 @@ public record Topology(
         String successor,
         Quorum target,
         Quorum recorded,
-        long version) {
+        long version,
+        @Nullable Election election) {
     /** @param timeline the newest one that the initial data may have */
     public static Topology after(long timeline) {
         Quorum none = new Quorum(List.of(), 1);
-        return new Topology(timeline + 1, false, null, "", none, none, 0);
+        return new Topology(timeline + 1, false, null, "", none, none, 0, null);
     }
 
     public Optional<Replica> primary() {
@@ -47,37 +49,64 @@ public record Topology(
         return !target.equals(recorded);
     }
 
-    /** Returns whether one of these has each acknowledged commit, and no primary can commit without them. */
-    boolean isDecidedBy(Collection<Replica> replicas) {
-        return lastPrimary == null
-                ? !replicas.isEmpty()
-                : replicas.contains(lastPrimary) || recorded.isIntersectedBy(replicas);
+    /**
+     * Returns whether one of these has each acknowledged commit, and no primary can commit without them. The last primary does not
+     * decide against a majority, since its disk may have lost commits.
+     *
+     * @param missing the number of voters that may still exist, but have not responded
+     */
+    boolean isDecidedBy(Collection<Replica> replicas, long missing) {
+        if (lastPrimary == null) {
+            return !replicas.isEmpty();
+        }
+        return recorded.isIntersectedBy(replicas)
+                || (replicas.contains(lastPrimary)
+                        && 2 * missing <= recorded.voters().size());
+    }
+
+    /**
+     * Returns whether a replica that has diverged at this position proves that commits were lost. A primary sends only WAL that it has
+     * flushed, so no replica can be ahead of an election in which that primary took part, unless its disk was damaged.
+     */
+    public boolean isContradictedBy(Position diverged) {
+        return election != null && election.completeSince() > 0 && diverged.timeline() >= election.completeSince();
     }
 
     Topology withNextEpoch() {
-        return new Topology(epoch + 1, false, lastPrimary, successor, target, recorded, version);
+        return new Topology(epoch + 1, false, lastPrimary, successor, target, recorded, version, election);
     }
 
-    Topology withPrimary(Replica primary, Survival survival) {
+    /** @param complete whether the last primary has taken part in the election */
+    Topology withPrimary(Replica primary, Position start, boolean complete, Survival survival) {
         Quorum next = Quorum.of(Stream.concat(target.voters().stream(), Stream.of(primary)), survival);
-        return new Topology(epoch, true, primary, "", next, isNew() ? next : recorded.covering(next), version + 1);
+        long since = election == null || election.completeSince() == 0 ? epoch - 1 : election.completeSince();
+        return new Topology(
+                epoch,
+                true,
+                primary,
+                "",
+                next,
+                isNew() ? next : recorded.covering(next),
+                version + 1,
+                new Election(start, complete ? since : 0));
     }
 
     public Topology withSuccessor(String node) {
-        return new Topology(epoch, elected, lastPrimary, node, target, recorded, version);
+        return new Topology(epoch, elected, lastPrimary, node, target, recorded, version, election);
     }
 
     Topology withTarget(Quorum next) {
-        return new Topology(epoch, elected, lastPrimary, successor, next, recorded.covering(next), version + 1);
+        return new Topology(
+                epoch, elected, lastPrimary, successor, next, recorded.covering(next), version + 1, election);
     }
 
     public Topology withTargetRecorded() {
-        return new Topology(epoch, elected, lastPrimary, successor, target, target, version);
+        return new Topology(epoch, elected, lastPrimary, successor, target, target, version, election);
     }
 
     /** Gives up the commits that this replica lacks. */
     public Topology forcedTo(Replica survivor, Survival survival) {
         Quorum alone = Quorum.of(Stream.of(survivor), survival);
-        return new Topology(epoch + 1, false, survivor, "", alone, alone, version + 1);
+        return new Topology(epoch + 1, false, survivor, "", alone, alone, version + 1, null);
     }
 }

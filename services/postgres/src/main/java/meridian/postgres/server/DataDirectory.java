@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Environment;
@@ -23,6 +24,7 @@ import meridian.postgres.catalog.PostgresConfig;
 import meridian.postgres.failover.Replica;
 import meridian.server.Refusal;
 import meridian.server.sandbox.Sandboxes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replica's files: {@code ID/} for PostgreSQL, and beside it {@code ID.json}, without which the data counts as lost.
@@ -51,10 +53,23 @@ public final class DataDirectory implements AutoCloseable {
     private final Shell shell;
     private final boolean tracksStatements;
     private final Timelines timelines;
+    private final FlushedPosition flushed;
     private volatile Optional<Identity> identity;
 
-    /** @param joined the last epoch in which its WAL was a prefix of the primary's, or the primary's itself; 0 for a new database */
-    public record Identity(Replica replica, long joined) {}
+    /**
+     * @param joined the last epoch in which its WAL was a prefix of the primary's, or the primary's itself; 0 for a new database
+     * @param checksum of the other fields; null if version 1.0 has written it
+     */
+    public record Identity(
+            Replica replica, long joined, @Nullable Long checksum) {
+        public static Identity of(Replica replica, long joined) {
+            CRC32C crc = new CRC32C();
+            crc.update(
+                    Bytes.utf8(String.join(" ", replica.node(), replica.region(), replica.id(), Long.toString(joined)))
+                            .array());
+            return new Identity(replica, joined, crc.getValue());
+        }
+    }
 
     public DataDirectory(
             Path folder,
@@ -73,15 +88,28 @@ public final class DataDirectory implements AutoCloseable {
         disk.createPrivateFolder(folder);
         shell.grant(folder);
         shell.pipeUnconfined(process -> write(process, "*:*:*:*:" + password.text() + "\n"), "cat >$HOME/passfile");
-        this.identity = Optional.of(identityFile(folder))
-                .filter(file -> disk.exists(file) && disk.exists(folder.resolve("data")))
-                .map(disk::read)
-                .map(JSON.decode());
+        this.flushed = new FlushedPosition(Path.of(folder + ".flushed"), disk);
+        this.identity = hasIdentityFile() ? decode(disk.read(identityFile(folder))) : Optional.empty();
         this.shortcut = Optional.of(this.folder)
                 .filter(path -> Bytes.utf8(path.toString()).length() > SOCKET_FOLDER_BYTES_MAX)
                 .map(DataDirectory::enter);
         this.socketFolder = shortcut.map(process -> Path.of("/proc/" + process.pid() + "/cwd"))
                 .orElse(this.folder);
+    }
+
+    /** Returns whether there is data that no change has left unusable. Its {@link #identity} is then empty only if that file is damaged. */
+    public boolean hasIdentityFile() {
+        return machine.disk().exists(identityFile(folder)) && machine.disk().exists(folder.resolve("data"));
+    }
+
+    private static Optional<Identity> decode(byte[] content) {
+        try {
+            Identity stored = JSON.decode().apply(content);
+            boolean intact = stored.checksum == null || stored.equals(Identity.of(stored.replica, stored.joined));
+            return intact ? Optional.of(stored) : Optional.empty();
+        } catch (RuntimeException _) {
+            return Optional.empty();
+        }
     }
 
     /** An idle process, whose working directory has a short name in /proc. It exits with the node. */
@@ -104,6 +132,14 @@ public final class DataDirectory implements AutoCloseable {
         if (disk.exists(folder)) {
             Shell.asNode("rm -f \"$1\".* && sync \"$1/..\" && rm -rf \"$1\"", folder.toString());
         }
+    }
+
+    public Path folder() {
+        return folder;
+    }
+
+    public FlushedPosition flushed() {
+        return flushed;
     }
 
     public Shell shell() {
@@ -138,7 +174,7 @@ public final class DataDirectory implements AutoCloseable {
         return new SqlSession(socket(), password, Map.of("database", "postgres", "replication", "true"), timeout);
     }
 
-    SqlSession primarySession(Duration timeout) {
+    public SqlSession primarySession(Duration timeout) {
         return new SqlSession(
                 UnixDomainSocketAddress.of(upstreamSocket()), password, Map.of("database", "postgres"), timeout);
     }
@@ -160,6 +196,7 @@ public final class DataDirectory implements AutoCloseable {
     private void invalidate() {
         identity = Optional.empty();
         machine.disk().delete(identityFile(folder));
+        flushed.forget();
         machine.disk().forceFolder(folder.resolveSibling(""));
     }
 
@@ -181,7 +218,7 @@ public final class DataDirectory implements AutoCloseable {
                 script(Roles.setupFirstDatabase(database.name())));
     }
 
-    /** Also performs crash recovery, and records the parameters that standbys need. */
+    /** Runs statements in single-user mode. That appends to the timeline, and records the parameters that standbys need. */
     public void runSingleUser(List<String> statements) {
         shell.pipe(process -> write(process, script(statements)), "exec " + SINGLE_USER + " postgres >/dev/null");
     }
@@ -217,7 +254,7 @@ public final class DataDirectory implements AutoCloseable {
         Identity before = identity.orElseThrow();
         invalidate();
         shell.run(rewind, UPSTREAM);
-        identify(has("backup_label") ? new Identity(before.replica, epoch) : before);
+        identify(has("backup_label") ? Identity.of(before.replica, epoch) : before);
     }
 
     private boolean has(String file) {
@@ -236,30 +273,29 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Prepares a start as a standby.
+     * Prepares a start as a standby. A crashed primary recovers as one too: otherwise it would append to its timeline, and
+     * after damage to its WAL overwrite commits that the standbys have.
      *
      * @return the parameters that have to be higher than these until the primary has lowered them
      */
     Map<String, String> prepare(Map<String, String> parameters) {
         timelines.deleteTrailingPlaceholders();
+        shell.runUnconfined(": >$PGDATA/standby.signal; sync $PGDATA");
+        return higher(control(), parameters);
+    }
+
+    /** Lets the next start use lower values than the last one. Call it only for a primary that this process has just shut down. */
+    public void lowerParameters(Map<String, String> parameters) {
         Map<String, String> control = control();
-        Map<String, String> higher = higher(control, parameters);
-        String state = control.getOrDefault("Database cluster state", "");
-        // Only a timeline's own primary may append to it.
-        boolean wasPrimary = !has("standby.signal")
-                && !has("backup_label")
-                && state.matches("in production|shut(ting)? down|in crash recovery");
-        if (wasPrimary && (!state.equals("shut down") || !higher.isEmpty())) {
+        if ("shut down".equals(control.get("Database cluster state"))
+                && !higher(control, parameters).isEmpty()) {
             configure(parameters);
             runSingleUser(List.of());
-            higher.clear();
         }
-        shell.runUnconfined(": >$PGDATA/standby.signal; sync $PGDATA");
-        return higher;
     }
 
     /** The contents of the control file, by label. */
-    Map<String, String> control() {
+    public Map<String, String> control() {
         return shell.runUnconfined("exec pg_controldata")
                 .lines()
                 .map(line -> line.split("( setting)?: +", 2))

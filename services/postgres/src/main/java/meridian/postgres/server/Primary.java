@@ -1,6 +1,7 @@
 package meridian.postgres.server;
 
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,18 @@ public final class Primary {
     private static final String SLOT_PREFIX = "meridian_standby_";
     private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
 
+    private static final int PAGE_BYTES = 8192;
+    private static final int PAGE_HEADER_BYTES_MAX = 40;
+
     private final Server server;
     private final SqlSession sql;
     private final Replica self;
     private final long epoch;
+
+    /** The end of the first record of the timeline, or later. */
+    private final long start;
+
+    private volatile Position committed = Position.UNKNOWN;
 
     /** No commit after this position was acknowledged by an earlier target than that of the version. */
     private long barrier;
@@ -37,13 +46,18 @@ public final class Primary {
         this.sql = server.sql();
         this.self = self;
         this.epoch = epoch;
+        this.start = flushed();
     }
 
     /** If this fails, the server must be stopped. */
     public static Primary promote(Server server, Replica self, long epoch) {
         server.data().timelines().reserveBelow(epoch);
-        server.sql().rows("SELECT pg_promote(false)");
-        Poll.until(Duration.ofMinutes(1), () -> server.sql().holds("NOT pg_is_in_recovery()"));
+        server.promote();
+        Poll.until(
+                Duration.ofMinutes(1),
+                () -> server.failure().isPresent()
+                        || (server.has(Server.Event.ACCEPTS_CONNECTIONS)
+                                && server.sql().holds("NOT pg_is_in_recovery()")));
         long timeline = Timelines.of(server.sql().value("SELECT pg_walfile_name(pg_current_wal_insert_lsn())"));
         if (timeline != epoch) {
             throw new PostgresException("the promotion in epoch " + epoch + " began timeline " + timeline);
@@ -68,6 +82,11 @@ public final class Primary {
         return epoch;
     }
 
+    /** Returns a recent position that a quorum has flushed, and that each later primary must therefore have. */
+    public Position committed() {
+        return committed;
+    }
+
     /** @param readOnly whether transactions are so by default */
     public Report lead(Database database, boolean readOnly) {
         Topology topology = database.topology();
@@ -75,7 +94,8 @@ public final class Primary {
         // PostgreSQL takes any replication client with a standby's name for that standby.
         sql.rows("SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE sync_priority > 0 AND usename <> '"
                 + Roles.AGENT + "'");
-        List<String> streaming = standbys("true");
+        List<List<String>> replayed = standbys("true");
+        List<String> streaming = ids(replayed);
         Map<String, String> parameters = parameters(database, streaming);
         if (readOnly) {
             parameters.put("default_transaction_read_only", "on");
@@ -88,14 +108,35 @@ public final class Primary {
         } else if (topology.isChangingQuorum()) {
             confirm(topology);
         }
+        long flushed = flushed();
+        recordProgress(flushed, topology.target(), replayed);
         return new Report(
                 self,
                 epoch,
                 Report.Role.PRIMARY,
-                new Position(epoch, flushed()),
+                new Position(epoch, flushed),
                 confirmed,
                 streaming,
                 server.logicalSlots(database));
+    }
+
+    /** A recovery ends after a whole record, so only such positions are recorded. A flush ends within a record only at a page's boundary. */
+    private void recordProgress(long flushed, Quorum quorum, List<List<String>> replayed) {
+        long own = flushed % PAGE_BYTES > PAGE_HEADER_BYTES_MAX ? flushed : 0;
+        server.data().flushed().raise(own);
+        List<String> voters = others(quorum).map(Replica::id).toList();
+        long onQuorum = quorum.size() == 1
+                ? own
+                : replayed.stream()
+                        .filter(row -> voters.contains(row.getFirst()))
+                        .map(row -> Position.parseLsn(row.getLast()))
+                        .sorted(Comparator.reverseOrder())
+                        .skip(quorum.size() - 2L)
+                        .findFirst()
+                        .orElse(0L);
+        if (onQuorum >= Math.max(start, committed.lsn())) {
+            committed = new Position(epoch, onQuorum);
+        }
     }
 
     private Map<String, String> parameters(Database database, List<String> streaming) {
@@ -144,7 +185,7 @@ public final class Primary {
             barrier = flushed();
             barrierVersion = topology.version();
         }
-        if (topology.target().isMetBy(standbys("flush_lsn >= '" + new Position(epoch, barrier).lsnText() + "'"))) {
+        if (topology.target().isMetBy(ids(standbys("flush_lsn >= '" + new Position(epoch, barrier).lsnText() + "'")))) {
             confirmed = barrierVersion;
         }
     }
@@ -153,9 +194,15 @@ public final class Primary {
         return Position.parseLsn(sql.value("SELECT pg_current_wal_flush_lsn()"));
     }
 
-    private List<String> standbys(String condition) {
-        return sql.values("SELECT application_name FROM pg_stat_replication WHERE state = 'streaming' AND usename = '"
-                + Roles.AGENT + "' AND " + condition);
+    /** Returns the id and the replayed LSN of each streaming standby. */
+    private List<List<String>> standbys(String condition) {
+        return sql.rows(
+                "SELECT application_name, coalesce(max(replay_lsn), '0/0') FROM pg_stat_replication WHERE state = 'streaming' AND usename = '"
+                        + Roles.AGENT + "' AND " + condition + " GROUP BY 1");
+    }
+
+    private static List<String> ids(List<List<String>> standbys) {
+        return standbys.stream().map(List::getFirst).toList();
     }
 
     /** A slot that has exceeded {@code max_slot_wal_keep_size} is created again, and its standby takes a new copy. */

@@ -52,8 +52,13 @@ public final class Server implements Supervisor.Program {
     /** A server reports these events in its log. Once it accepts connections its users can forge any line, so a later one is only a hint. */
     public enum Event {
         ACCEPTS_CONNECTIONS("postmaster: LOG: +database system is ready to accept"),
+        CONSISTENT("startup: LOG: +consistent recovery state reached"),
         REPLAYED_LOCAL_WAL("startup: LOG: +waiting for WAL to become available"),
-        LACKS_WAL("walreceiver: FATAL: .* has already been removed");
+        LACKS_WAL("walreceiver: FATAL: .* has already been removed"),
+        /** A server restarts its WAL receiver after an invalid record. */
+        REJECTED_WAL("walreceiver: FATAL: +(terminating walreceiver|could not receive data from WAL stream: ERROR)"),
+        DAMAGED_FILE(
+                ".*(page verification failed|checksum verification failed|invalid page in block|could not read block|could not open file|could not access status of transaction)");
 
         private final Pattern line;
 
@@ -143,7 +148,7 @@ public final class Server implements Supervisor.Program {
     }
 
     /** Whether it was logged later, and since the last call. The caller has to verify it. */
-    boolean takeHint(Event event) {
+    public boolean takeHint(Event event) {
         return hints.remove(event);
     }
 
@@ -180,6 +185,16 @@ public final class Server implements Supervisor.Program {
 
     DataDirectory data() {
         return data;
+    }
+
+    /** Ends the recovery. A server that accepts no connections yet is promoted by a signal. */
+    void promote() {
+        if (has(Event.ACCEPTS_CONNECTIONS)) {
+            sql.rows("SELECT pg_promote(false)");
+        } else {
+            data.shell().runUnconfined(": >$PGDATA/promote");
+            process.thenAccept(running -> signal(running, "USR1", Duration.ZERO));
+        }
     }
 
     /** Reloads the configuration if it has changed. The server must accept connections. */

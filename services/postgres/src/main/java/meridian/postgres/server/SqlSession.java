@@ -93,7 +93,7 @@ public final class SqlSession implements AutoCloseable {
         return value("SELECT " + condition).equals("t");
     }
 
-    private static List<List<String>> exchange(SocketChannel channel, byte[] request) throws IOException {
+    private List<List<String>> exchange(SocketChannel channel, byte[] request) throws IOException {
         Channels.newOutputStream(channel).write(request);
         List<List<String>> rows = new ArrayList<>();
         for (byte type = 0; type != 'Z'; ) {
@@ -105,11 +105,16 @@ public final class SqlSession implements AutoCloseable {
                         .limit(body.getShort())
                         .toList());
             } else if (type == 'E') {
-                throw new IOException(
-                        StandardCharsets.UTF_8.decode(body).toString().replaceFirst("(?s).*?\0M([^\0]*).*", "$1"));
+                close();
+                String fields = "\0" + StandardCharsets.UTF_8.decode(body);
+                throw new PostgresException(field(fields, 'M'), field(fields, 'C'), null);
             }
         }
         return rows;
+    }
+
+    private static String field(String errorResponse, char type) {
+        return errorResponse.replaceFirst("(?s).*?\0" + type + "([^\0]*).*", "$1");
     }
 
     private static String column(ByteBuffer row) {

@@ -27,8 +27,8 @@ public final class Standby {
     /** Short, because a failover may be waiting for this replica. */
     private static final Duration UPSTREAM_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Segments have the default size. */
-    private static final long SEGMENT_BYTES = 16 << 20;
+    /** After this many attempts at one position, the primary's copy of that WAL counts as damaged. */
+    private static final int REJECTIONS_MAX = 5;
 
     private final Server server;
     private final Ticker ticker;
@@ -39,6 +39,8 @@ public final class Standby {
     private volatile @Nullable Sample replayed;
     private long cleanedEpoch;
     private boolean lacksWal;
+    private long rejectedLsn;
+    private int rejections;
 
     private record Sample(long lsn, long nanos) {}
 
@@ -68,11 +70,13 @@ public final class Standby {
     /**
      * Stops the WAL receiver.
      *
+     * @param wasPrimary whether it is the last primary
      * @return empty until the position is final; unknown if the data is inconsistent without more WAL
      */
-    public Optional<Position> fence(Database database) {
+    public Optional<Position> fence(Database database, boolean wasPrimary) {
         if (server.has(Server.Event.REPLAYED_LOCAL_WAL) && !Poll.until(CONSISTENCY_TIMEOUT, this::isConsistent)) {
-            return Optional.of(Position.UNKNOWN);
+            return Optional.of(
+                    wasPrimary && server.has(Server.Event.CONSISTENT) ? endOfCrashRecovery() : Position.UNKNOWN);
         }
         if (!isConsistent()) {
             return Optional.empty();
@@ -82,30 +86,47 @@ public final class Standby {
         return server.sql().holds(IDLE) ? Optional.of(position()) : Optional.empty();
     }
 
+    /**
+     * A standby accepts no connections while a transaction with many subtransactions is open, and after a crash that stays open. For a
+     * primary, PostgreSQL has recorded the end of the WAL in the control file.
+     */
+    private Position endOfCrashRecovery() {
+        Map<String, String> control = server.data().control();
+        return new Position(
+                Long.parseLong(control.getOrDefault("Min recovery ending loc's timeline", "0")),
+                Position.parseLsn(control.getOrDefault("Minimum recovery ending location", "0/0")));
+    }
+
+    /** Returns the end of the last complete record. A part of the next one would count only until a restart. */
     private Position position() {
         try (SqlSession replication = server.data().replicationSession(Server.QUERY_TIMEOUT)) {
-            List<String> system = replication.rows("IDENTIFY_SYSTEM").getFirst();
-            return new Position(Long.parseLong(system.get(1)), Position.parseLsn(system.get(2)));
+            return new Position(
+                    Long.parseLong(
+                            replication.rows("IDENTIFY_SYSTEM").getFirst().get(1)),
+                    Position.parseLsn(server.sql().value("SELECT pg_last_wal_replay_lsn()")));
         }
     }
 
-    /** Whether the primary has removed WAL that this server needs. */
+    /** Whether the primary has removed WAL that this server needs, or has only a damaged copy of it. */
     public boolean lacksWal() {
         lacksWal = lacksWal
                 || server.has(Server.Event.LACKS_WAL)
-                || (server.takeHint(Server.Event.LACKS_WAL) && waitsForRemovedWal());
+                || ((server.takeHint(Server.Event.LACKS_WAL) || server.takeHint(Server.Event.REJECTED_WAL))
+                        && waitsInVain());
         return lacksWal;
     }
 
-    private boolean waitsForRemovedWal() {
+    private boolean waitsInVain() {
         try (SqlSession primary = server.data().primarySession(UPSTREAM_TIMEOUT)) {
             long flushed = Position.parseLsn(primary.value("SELECT pg_current_wal_flush_lsn()"));
             List<String> segments = primary.values("SELECT name FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'");
             if (!server.sql().holds(IDLE)) {
                 return false;
             }
-            long replayed = Position.parseLsn(server.sql().value("SELECT pg_last_wal_replay_lsn()"));
-            return hasGap(segments, new Position(position().timeline(), replayed), flushed);
+            Position replayed = position();
+            rejections = replayed.lsn() == rejectedLsn && replayed.lsn() < flushed ? rejections + 1 : 0;
+            rejectedLsn = replayed.lsn();
+            return rejections >= REJECTIONS_MAX || hasGap(segments, replayed, flushed);
         } catch (PostgresException _) {
             // The server logs the line again at its next attempt.
             return false;
@@ -116,10 +137,10 @@ public final class Standby {
     static boolean hasGap(List<String> segments, Position replayed, long to) {
         long from = replayed.lsn();
         Set<Long> starts = segments.stream()
-                .filter(name -> Long.parseLong(name.substring(0, 8), 16) >= replayed.timeline())
-                .map(name -> Position.parseLsn(name.substring(8, 16) + "/" + name.substring(22) + "000000"))
+                .filter(name -> Timelines.of(name) >= replayed.timeline())
+                .map(Segments::start)
                 .collect(Collectors.toSet());
-        return !LongStream.iterate(from - from % SEGMENT_BYTES, start -> start < to, start -> start + SEGMENT_BYTES)
+        return !LongStream.iterate(from - from % Segments.BYTES, start -> start < to, start -> start + Segments.BYTES)
                 .allMatch(starts::contains);
     }
 
@@ -140,7 +161,7 @@ public final class Standby {
      */
     public boolean dropUnreachedTimelines(Position position) {
         boolean unreached = position.isKnown() && server.data().timelines().newest() > position.timeline();
-        if (unreached && server.sql().holds("pg_last_wal_receive_lsn() IS NULL")) {
+        if (unreached && (!isConsistent() || server.sql().holds("pg_last_wal_receive_lsn() IS NULL"))) {
             server.data().timelines().deleteAfter(position.timeline());
         }
         return unreached;
@@ -168,6 +189,7 @@ public final class Standby {
                 .findFirst()
                 .map(row -> {
                     Position position = new Position(Long.parseLong(row.get(0)), Position.parseLsn(row.get(1)));
+                    server.data().flushed().raise(position.lsn());
                     measure(position.lsn(), new Sample(Position.parseLsn(row.get(2)), ticker.nanos()));
                     return new Report(
                             self, epoch, Report.Role.STANDBY, position, 0, List.of(), server.logicalSlots(database));

@@ -1,6 +1,7 @@
 package meridian.postgres.server;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -25,7 +26,7 @@ public final class Timelines {
         this.shell = shell;
     }
 
-    private static String file(long timeline) {
+    static String file(long timeline) {
         return "%08X".formatted(timeline) + SUFFIX;
     }
 
@@ -73,12 +74,19 @@ public final class Timelines {
 
     /** Whether WAL that ends at the position is a prefix of this timeline. */
     boolean contains(long timeline, Position position) {
-        return position.timeline() == timeline
-                || Bytes.wrap(disk.read(folder.resolve(file(timeline))))
-                        .toUtf8()
-                        .lines()
-                        .map(line -> line.split("\t", -1))
-                        .anyMatch(words -> words[0].equals(Long.toString(position.timeline()))
-                                && position.lsn() <= Position.parseLsn(words[1]));
+        if (position.timeline() == timeline) {
+            return true;
+        }
+        String history = Bytes.wrap(disk.read(folder.resolve(file(timeline)))).toUtf8();
+        return position.lsn() <= ends(history).getOrDefault(position.timeline(), -1L);
+    }
+
+    /** Returns the LSN at which each timeline in a history file ends. */
+    static Map<Long, Long> ends(String history) {
+        return history.lines()
+                .map(line -> line.split("\t", -1))
+                .filter(words -> words.length > 1)
+                .collect(Collectors.toMap(
+                        words -> Long.parseLong(words[0]), words -> Position.parseLsn(words[1]), Math::min));
     }
 }

@@ -20,7 +20,7 @@ class CoordinatorTest {
     private static final Replica US = new Replica("n2", "us", "b");
     private static final Replica AP = new Replica("n3", "ap", "c");
     private static final Quorum ALL = new Quorum(List.of(EU, US, AP), 2);
-    private static final Topology RUNNING = new Topology(5, true, EU, "", ALL, ALL, 1);
+    private static final Topology RUNNING = new Topology(5, true, EU, "", ALL, ALL, 1, null);
     private static final Topology ELECTING = RUNNING.withNextEpoch();
 
     private static Topology next(Topology topology, Report... reports) {
@@ -28,10 +28,14 @@ class CoordinatorTest {
     }
 
     private static Coordinator.Decision decide(Topology topology, Report... reports) {
+        return decide(Evidence.NONE, topology, reports);
+    }
+
+    private static Coordinator.Decision decide(Evidence evidence, Topology topology, Report... reports) {
         Map<String, Report> byNode = Stream.of(reports)
                 .collect(Collectors.toMap(
                         each -> Objects.requireNonNull(each.replica()).node(), each -> each));
-        return new Coordinator(topology, "eu", Survival.REGION, List.of("n1", "n2", "n3"), byNode)
+        return new Coordinator(topology, "eu", Survival.REGION, List.of("n1", "n2", "n3"), byNode, evidence)
                 .next(Set.of(Coordinator.Timeout.values()));
     }
 
@@ -63,7 +67,7 @@ class CoordinatorTest {
         Report primary = new Report(US, 5, Report.Role.PRIMARY, Position.UNKNOWN, 0, List.of("a"), List.of("feed"));
         Report home = new Report(EU, 5, Report.Role.STANDBY, Position.UNKNOWN, 0, List.of(), List.of(slot));
 
-        assertThat(next(new Topology(5, true, US, "", ALL, ALL, 1), primary, home)
+        assertThat(next(new Topology(5, true, US, "", ALL, ALL, 1, null), primary, home)
                         .successor())
                 .isEqualTo(successor);
     }
@@ -76,7 +80,7 @@ class CoordinatorTest {
                 "n2", fenced(US, 6, 5, 200),
                 "n3", fenced(AP, 6, 5, 100));
         Coordinator coordinator =
-                new Coordinator(restarting, "eu", Survival.REGION, List.of("n1", "n2", "n3"), reports);
+                new Coordinator(restarting, "eu", Survival.REGION, List.of("n1", "n2", "n3"), reports, Evidence.NONE);
 
         assertThat(coordinator.next(Set.of()).topology()).isEqualTo(restarting);
         assertThat(coordinator
@@ -87,8 +91,69 @@ class CoordinatorTest {
     }
 
     @Test
-    void the_last_primary_alone_decides() {
-        assertThat(next(ELECTING, fenced(EU, 6, 5, 100)).primary()).contains(EU);
+    void the_last_primary_does_not_decide_against_a_majority() {
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100))).isEqualTo(ELECTING);
+    }
+
+    @Test
+    void the_last_primary_decides_if_the_other_voters_are_lost() {
+        Replica newCopy = new Replica("n2", "us", "new");
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100), fenced(newCopy, 6, 5, 0), fenced(AP, 6, 0, 0))
+                        .primary())
+                .contains(EU);
+    }
+
+    @Test
+    void a_last_primary_that_is_behind_a_standby_is_damaged_and_does_not_count() {
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100), fenced(US, 6, 5, 200))).isEqualTo(ELECTING);
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100), fenced(US, 6, 5, 200), fenced(AP, 6, 5, 300))
+                        .primary())
+                .contains(AP);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1, true", "n2, false", "n3, false"})
+    void a_failover_waits_for_the_third_voter_only_if_it_depends_on_a_restarted_one(String restarted, boolean elected) {
+        Evidence evidence = new Evidence(Set.of(restarted), Set.of(), Position.UNKNOWN);
+        assertThat(decide(evidence, ELECTING, fenced(US, 6, 5, 100), fenced(AP, 6, 5, 100))
+                        .topology()
+                        .elected())
+                .isEqualTo(elected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "101, false"})
+    void the_winner_needs_the_position_that_the_store_has_recorded(long committed, boolean elected) {
+        Evidence evidence = new Evidence(Set.of(), Set.of(), new Position(5, committed));
+        assertThat(decide(evidence, ELECTING, fenced(EU, 6, 5, 100), fenced(US, 6, 5, 90), fenced(AP, 6, 5, 90))
+                        .topology()
+                        .elected())
+                .isEqualTo(elected);
+    }
+
+    @Test
+    void a_diverged_replica_proves_a_loss_only_if_the_last_primary_took_part_in_the_election() {
+        Position late = new Position(5, 300);
+        assertThat(next(ELECTING, fenced(EU, 6, 5, 100), fenced(US, 6, 5, 100)).isContradictedBy(late))
+                .isTrue();
+        assertThat(next(ELECTING, fenced(AP, 6, 5, 100), fenced(US, 6, 5, 100)).isContradictedBy(late))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n1 n2, n3", "n1 n2 n3, ''", "n2, ''"})
+    void a_damaged_primary_hands_over_to_an_intact_standby(String damaged, String successor) {
+        Evidence evidence = new Evidence(Set.of(), Set.of(damaged.split(" ")), Position.UNKNOWN);
+        Report primary = new Report(EU, 5, Report.Role.PRIMARY, Position.UNKNOWN, 0, List.of("b", "c"), List.of());
+        assertThat(decide(
+                                evidence,
+                                RUNNING,
+                                primary,
+                                new Report(US, 5, Report.Role.STANDBY, Position.UNKNOWN),
+                                new Report(AP, 5, Report.Role.STANDBY, Position.UNKNOWN))
+                        .topology()
+                        .successor())
+                .isEqualTo(successor);
     }
 
     @Test

@@ -1,0 +1,207 @@
+package meridian.postgres;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import meridian.base.Ticker;
+import meridian.cluster.Job;
+import meridian.postgres.catalog.Database;
+import meridian.postgres.failover.Position;
+import meridian.postgres.failover.Report;
+import meridian.postgres.server.DataDirectory;
+import meridian.postgres.server.DivergedWal;
+import meridian.postgres.server.PostgresException;
+import meridian.postgres.verify.Corruption;
+import meridian.postgres.verify.Verifier;
+import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides when a replica's files are checked, and remembers the result. */
+final class Integrity implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Integrity.class);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration SIZES_INTERVAL = Duration.ofMinutes(5);
+
+    /** Users can forge the log lines that ask for a check, and a damaged replica is checked again to notice a repair. */
+    private static final Duration PAGES_INTERVAL_MIN = Duration.ofMinutes(1);
+
+    /** How long pages are read while clients wait. */
+    private static final Duration BEFORE_SERVING = Duration.ofMillis(250);
+
+    private static final Duration BEFORE_SWITCHOVER = Duration.ofSeconds(10);
+    private static final long BYTES_PER_SECOND = 32 << 20;
+
+    private final Instances host;
+    private final Ticker ticker;
+    private final Database first;
+    private final DataDirectory data;
+    private final Supplier<Report> report;
+    private final Verifier verifier;
+    private final Job job;
+    private volatile @Nullable Corruption corruption;
+    private volatile boolean suspected;
+    private volatile OptionalLong pagesChecked = OptionalLong.empty();
+    private long sizesChecked;
+
+    Integrity(Instances host, Database first, DataDirectory data, Supplier<Report> report) {
+        this.host = host;
+        this.ticker = host.node().environment().ticker();
+        this.first = first;
+        this.data = data;
+        this.report = report;
+        this.verifier = new Verifier(data, host.node().environment().disk());
+        this.job = host.node().jobs().every("verify", POLL_INTERVAL, this::checkIfDue);
+    }
+
+    Optional<Corruption> corruption() {
+        return Optional.ofNullable(corruption);
+    }
+
+    /** Forgets the damage, because the replica was replaced or the operator has accepted it. */
+    void reset() {
+        corruption = null;
+    }
+
+    /** Asks for a check of all pages, because the server has logged a failed read. */
+    void suspect() {
+        suspected = true;
+        job.trigger();
+    }
+
+    /** Checks as much as it can quickly, before a server that has started or was promoted gets clients. */
+    void checkBeforeServing(Database database, boolean primary) {
+        try {
+            Verifier.Result result = check(database, within(BEFORE_SERVING), primary);
+            result.missing().ifPresent(this::found);
+            if (!result.unconfirmed().isEmpty()) {
+                suspect();
+            }
+        } catch (PostgresException | UncheckedIOException e) {
+            // A database's admins can make the check fail, and that must not keep the server from serving.
+            LOG.warn("Failed to check the files of database {} before it serves: {}", first.name(), e.getMessage());
+            suspect();
+        }
+    }
+
+    /** Returns why a standby should not become the primary; empty if there is no reason. */
+    String checkBeforeSwitchover(Database database) {
+        Verifier.Result result = check(database, within(BEFORE_SWITCHOVER), true);
+        result.missing().or(() -> verifier.confirm(result.unconfirmed(), false)).ifPresent(this::found);
+        return corruption().map(Corruption::reason).orElse("");
+    }
+
+    Verifier.Answer answer(Verifier.Question question) {
+        Refusal.unless(data.identity().isPresent(), "the replica has no data");
+        Report own = report.get();
+        return verifier.answer(question, isServing(own) ? own.position() : Position.UNKNOWN);
+    }
+
+    private static boolean isServing(Report report) {
+        return report.role() == Report.Role.PRIMARY || report.role() == Report.Role.STANDBY;
+    }
+
+    private Verifier.Result check(Database database, LongPredicate proceed, boolean urgent) {
+        return verifier.check(
+                database.topology().epoch(),
+                proceed,
+                urgent,
+                question -> host.peers().compare(database, question));
+    }
+
+    private LongPredicate within(Duration limit) {
+        long start = ticker.nanos();
+        return _ -> ticker.since(start).compareTo(limit) < 0;
+    }
+
+    private LongPredicate throttled() {
+        long start = ticker.nanos();
+        return bytes -> {
+            LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(bytes / BYTES_PER_SECOND) - (ticker.nanos() - start));
+            return !Thread.currentThread().isInterrupted();
+        };
+    }
+
+    private boolean arePagesDue() {
+        Duration every = host.config().verifyEvery();
+        boolean urgent = suspected || corruption != null;
+        if (!urgent && every.isZero()) {
+            return false;
+        }
+        return pagesChecked.isEmpty()
+                || ticker.since(pagesChecked.getAsLong()).compareTo(urgent ? PAGES_INTERVAL_MIN : every) >= 0;
+    }
+
+    /** The error may name the database, so it must not reach the job, whose errors are shown without a login. */
+    private void checkIfDue() {
+        Report before = report.get();
+        Optional<Database> database = host.catalog().current(first);
+        if (database.isEmpty()
+                || !isServing(before)
+                || before.epoch() != database.get().topology().epoch()) {
+            return;
+        }
+        try {
+            if (arePagesDue()) {
+                checkPages(database.get(), before);
+                new DivergedWal(data, host.node().environment().disk()).expire();
+            } else if (!host.config().verifyEvery().isZero()
+                    && ticker.since(sizesChecked).compareTo(SIZES_INTERVAL) >= 0) {
+                sizesChecked = ticker.nanos();
+                Optional<Corruption> missing =
+                        check(database.get(), _ -> false, false).missing();
+                if (isUnchangedSince(before)) {
+                    missing.ifPresent(this::found);
+                }
+            }
+        } catch (PostgresException | UncheckedIOException e) {
+            if (isUnchangedSince(before) && !Thread.currentThread().isInterrupted()) {
+                LOG.warn("Failed to check the files of database {}; retrying: {}", first.name(), e.getMessage());
+            }
+        }
+    }
+
+    private void checkPages(Database database, Report before) {
+        suspected = false;
+        pagesChecked = OptionalLong.of(ticker.nanos());
+        sizesChecked = ticker.nanos();
+        Corruption known = corruption;
+        Verifier.Result result = check(database, throttled(), false);
+        Optional<Corruption> current =
+                result.missing().or(() -> verifier.confirm(result.unconfirmed(), before.role() == Report.Role.PRIMARY));
+        if (!isUnchangedSince(before)) {
+            pagesChecked = OptionalLong.empty();
+        } else if (current.isPresent()) {
+            found(current.get());
+        } else if (known != null
+                && (known.kind() == Corruption.Kind.UNREADABLE
+                        || result.peers() == database.hosts().size() - 1)) {
+            reset();
+        }
+    }
+
+    /** A result is void if the files may have been rewound or replaced meanwhile. */
+    private boolean isUnchangedSince(Report before) {
+        Report now = report.get();
+        return isServing(now) && now.epoch() == before.epoch() && Objects.equals(now.replica(), before.replica());
+    }
+
+    private void found(Corruption next) {
+        if (corruption == null) {
+            LOG.error("The replica of database {} is damaged: {}", first.name(), next.reason());
+        }
+        corruption = next;
+    }
+
+    @Override
+    public void close() {
+        job.close();
+    }
+}
