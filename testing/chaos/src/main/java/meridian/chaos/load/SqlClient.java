@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import meridian.base.Address;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend.Step;
 import meridian.testkit.SeededRandomness;
@@ -30,16 +32,21 @@ final class SqlClient {
         void run(Connection connection) throws SQLException;
     }
 
-    /** @param isPooled PgBouncer accepts no options, so the client then has the default of {@code synchronous_commit} */
-    SqlClient(
-            Endpoint node,
-            boolean isPooled,
-            String synchronousCommit,
-            TransactionHistory history,
-            WorkloadContext stage) {
+    enum Route {
+        PRIMARY,
+        /** PgBouncer accepts no options, so the client has the default of {@code synchronous_commit}. */
+        POOL,
+        READ_ONLY
+    }
 
-        this.url = "jdbc:postgresql://" + node.port("postgres") + "/" + SqlWorkload.DATABASE
-                + (isPooled ? ".pooler?prepareThreshold=0" : "?options=-csynchronous_commit%3D" + synchronousCommit)
+    SqlClient(Endpoint node, Route route, String synchronousCommit, TransactionHistory history, WorkloadContext stage) {
+
+        Address port = node.port("postgres");
+        this.url = "jdbc:postgresql://" + new Address(port.host(), port.port() + (route == Route.READ_ONLY ? 1 : 0))
+                + "/" + SqlWorkload.DATABASE
+                + (route == Route.POOL
+                        ? ".pooler?prepareThreshold=0"
+                        : "?options=-csynchronous_commit%3D" + synchronousCommit)
                 + "&user=chaos&socketTimeout=4&connectTimeout=2"
                 + node.certificates()
                         .map(folder -> "&sslmode=verify-full&sslrootcert="
@@ -99,6 +106,21 @@ final class SqlClient {
         }
     }
 
+    /** Reads without locks, as a standby allows. Returns whether it has succeeded. */
+    boolean readSnapshot(String listPrefix, Consumer<Map<String, List<Long>>> lists) {
+        return connected(connection -> {
+            history.audit(balances(connection, ""));
+            lists.accept(
+                    query(
+                                    connection,
+                                    "SELECT name || ' ' || items FROM lists WHERE name ^@ ? AND items <> ''",
+                                    listPrefix)
+                            .stream()
+                            .map(row -> row.split(" ", 2))
+                            .collect(Collectors.toMap(row -> row[0], row -> TransactionHistory.list(row[1]))));
+        });
+    }
+
     boolean readAllLists() {
         List<Step> reads = history.lists().everything().stream()
                 .flatMap(operation -> operation.input().stream())
@@ -134,14 +156,18 @@ final class SqlClient {
         history.listsAnswered();
     }
 
-    private void transfer(Connection connection) throws SQLException {
-        Map<String, Long> balances = history.audit(query(
+    private Map<String, Long> balances(Connection connection, String locking) throws SQLException {
+        return query(
                         connection,
-                        "SELECT name || ' ' || balance FROM accounts WHERE name ^@ ? ORDER BY name FOR UPDATE",
+                        "SELECT name || ' ' || balance FROM accounts WHERE name ^@ ? ORDER BY name " + locking,
                         history.allAccounts().toUtf8())
                 .stream()
                 .map(row -> row.split(" ", 2))
-                .collect(Collectors.toMap(row -> row[0], row -> Long.parseLong(row[1]))));
+                .collect(Collectors.toMap(row -> row[0], row -> Long.parseLong(row[1])));
+    }
+
+    private void transfer(Connection connection) throws SQLException {
+        Map<String, Long> balances = history.audit(balances(connection, "FOR UPDATE"));
         String from = random.pick(history.accounts());
         long amount = random.between(0, balances.getOrDefault(from, 0L));
         query(connection, "UPDATE accounts SET balance = balance - ? WHERE name = ?", amount, from);

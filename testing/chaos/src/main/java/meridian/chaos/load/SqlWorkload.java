@@ -14,7 +14,7 @@ import meridian.postgres.DatabaseKind;
 import meridian.postgres.SqlApi;
 import meridian.testkit.Await;
 
-/** Two {@link SqlClient}s on each node, one of them pooled, in a database that is placed by default. */
+/** Two {@link SqlClient}s on each node, one of them pooled, and a reader of the standbys, in a database that is placed by default. */
 final class SqlWorkload implements Workload {
     static final String DATABASE = "chaos";
 
@@ -23,6 +23,7 @@ final class SqlWorkload implements Workload {
     private final WorkloadContext stage;
     private final String synchronousCommit;
     private final TransactionHistory history;
+    private final StandbyReads standbyReads = new StandbyReads();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean over;
 
@@ -44,14 +45,28 @@ final class SqlWorkload implements Workload {
         stage.endpoints().stream()
                 .flatMap(node -> Stream.of(client(node), pooledClient(node)))
                 .forEach(client -> threads.add(Thread.ofVirtual().start(() -> client.runUntil(() -> over))));
+        stage.endpoints().forEach(node -> threads.add(Thread.ofVirtual().start(() -> readStandbys(node))));
+    }
+
+    private void readStandbys(Endpoint node) {
+        SqlClient reader = new SqlClient(node, SqlClient.Route.READ_ONLY, synchronousCommit, history, stage);
+        while (!over) {
+            reader.readSnapshot(history.listPrefix(), standbyReads::saw);
+            stage.think(Duration.ofMillis(500));
+        }
     }
 
     private SqlClient client(Endpoint node) {
-        return new SqlClient(node, false, synchronousCommit, history, stage);
+        return new SqlClient(node, SqlClient.Route.PRIMARY, synchronousCommit, history, stage);
     }
 
     private SqlClient pooledClient(Endpoint node) {
-        return new SqlClient(node, synchronousCommit.equals("on"), synchronousCommit, history, stage);
+        return new SqlClient(
+                node,
+                synchronousCommit.equals("on") ? SqlClient.Route.POOL : SqlClient.Route.PRIMARY,
+                synchronousCommit,
+                history,
+                stage);
     }
 
     /** Also shows that each former primary has rejoined. */
@@ -76,6 +91,17 @@ final class SqlWorkload implements Workload {
         Await.until("a commit through " + node.node(), READY_MAX, client(node)::readAllLists);
     }
 
+    @Override
+    public void requestLeader(Endpoint node) {
+        try (StoreClient client = new StoreClient(node)) {
+            SqlApi.SWITCHOVER.send(
+                    new ClusterConnection(client.channel(), Duration.ofSeconds(5)),
+                    new SqlApi.Switchover(DATABASE, node.node().name(), false));
+        } catch (Failure _) {
+            // It is the primary already, or another fault prevents the switchover.
+        }
+    }
+
     /** A commit that is lost later shows only in a last read. */
     @Override
     public void stop() {
@@ -86,6 +112,8 @@ final class SqlWorkload implements Workload {
                 "the last read, through PgBouncer",
                 READY_MAX,
                 pooledClient(stage.endpoints().getFirst())::readAllLists);
+        SqlClient primary = client(stage.endpoints().getFirst());
+        Await.until("the last lists", READY_MAX, () -> primary.readSnapshot(stage.prefix(), standbyReads::end));
     }
 
     @Override
@@ -100,7 +128,8 @@ final class SqlWorkload implements Workload {
 
     @Override
     public List<Finding> verify(FinalState truth) {
-        return history.verify();
+        return Stream.concat(history.verify().stream(), Stream.of(standbyReads.verify()))
+                .toList();
     }
 
     @Override

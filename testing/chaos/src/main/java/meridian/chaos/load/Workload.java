@@ -24,6 +24,9 @@ public interface Workload extends AutoCloseable {
     /** Returns when a write succeeds through this node of the majority, for a service that fails over later than the store. */
     default void awaitFailover(Endpoint node) {}
 
+    /** Tries to make this node the leader of a service that elects its own. */
+    default void requestLeader(Endpoint node) {}
+
     /** Starts reads that are in flight to a node when a fault hits it. They terminate by themselves. */
     default List<Thread> race(Endpoint endpoint, String why) {
         return List.of();

@@ -30,6 +30,8 @@ import meridian.chaos.load.StoreClient;
 import meridian.chaos.load.Workload;
 import meridian.chaos.load.Workload.Count;
 import meridian.chaos.load.WorkloadContext;
+import meridian.chaos.load.kafka.TransactionChecker.Outcome;
+import meridian.chaos.load.kafka.TransactionChecker.Transaction;
 import meridian.testkit.Await;
 import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.check.LogChecker;
@@ -54,7 +56,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * Producers of numbered messages, and a transactional consumer that forwards each to another topic. In the end both
- * topics must hold the sent messages exactly once and in order.
+ * topics must hold the sent messages exactly once and in order. On a third topic, several producers commit and abort
+ * transactions, while a consumer reads the committed ones.
  */
 public final class KafkaWorkload implements Workload {
     private static final List<String> PRODUCERS = List.of("p0", "p1", "p2");
@@ -62,6 +65,7 @@ public final class KafkaWorkload implements Workload {
     private static final int SENT_MIN = 1000;
     private static final Duration BETWEEN = Duration.ofMillis(2);
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
+    private static final Duration BETWEEN_TRANSACTIONS = Duration.ofMillis(200);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
     private static final Duration READY_MAX = Duration.ofMinutes(3);
@@ -74,17 +78,23 @@ public final class KafkaWorkload implements Workload {
     private final WorkloadContext stage;
     private final String topic;
     private final String next;
+    private final String mixed;
+    private final Queue<Transaction> transactions = new ConcurrentLinkedQueue<>();
+    private final Queue<Read> readMeanwhile = new ConcurrentLinkedQueue<>();
     private final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
     private final Queue<String> steps = new ConcurrentLinkedQueue<>();
     private final CountDownLatch over = new CountDownLatch(1);
     private final CountDownLatch complete = new CountDownLatch(1);
     private final List<Thread> producers = new ArrayList<>();
-    private final List<Thread> relays = new ArrayList<>();
+
+    /** These retry until the cluster responds, so closing the workload interrupts them. */
+    private final List<Thread> retrying = new ArrayList<>();
 
     public KafkaWorkload(WorkloadContext stage) {
         this.stage = stage;
         this.topic = stage.prefix().replace('/', '-') + "sent";
         this.next = stage.prefix().replace('/', '-') + "passed-on";
+        this.mixed = stage.prefix().replace('/', '-') + "transactions";
     }
 
     @Override
@@ -100,13 +110,18 @@ public final class KafkaWorkload implements Workload {
         Await.until("the topics exist", READY_MAX, this::createTopics);
         for (String name : PRODUCERS) {
             producers.add(Thread.ofPlatform().start(() -> produce(name)));
+            TransactionalProducer producer =
+                    new TransactionalProducer(name, mixed, PARTITIONS, settings(), transactions::add);
+            retrying.add(Thread.ofPlatform().start(() -> producer.run(over, stage.thinkTime(BETWEEN_TRANSACTIONS))));
         }
-        relays.add(Thread.ofPlatform().start(this::passOn));
+        retrying.add(Thread.ofPlatform().start(this::readCommitted));
+        retrying.add(Thread.ofPlatform().start(this::passOn));
     }
 
     private boolean createTopics() {
         try (Admin admin = Admin.create(settings())) {
-            get(admin.createTopics(List.of(topic(topic), topic(next))).all());
+            get(admin.createTopics(List.of(topic(topic), topic(next), topic(mixed)))
+                    .all());
             return true;
         } catch (KafkaException | TimeoutException e) {
             return e instanceof TopicExistsException;
@@ -277,6 +292,34 @@ public final class KafkaWorkload implements Workload {
         steps.add(stage.timeline().now() + " passed on, up to " + reached);
     }
 
+    /** Sees the transactions while they are open, and while leaders change. */
+    private void readCommitted() {
+        Map<String, Object> settings = reading();
+        settings.put("auto.offset.reset", "earliest");
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(partitionsOf(mixed));
+            while (over.getCount() > 0 && !Thread.currentThread().isInterrupted()) {
+                try {
+                    consumer.poll(POLL).forEach(each -> readMeanwhile.add(readOf(each)));
+                } catch (KafkaException e) {
+                    steps.add(stage.timeline().now() + " failed to read transactions: " + e);
+                    stage.think(POLL);
+                }
+            }
+        }
+    }
+
+    private static List<TopicPartition> partitionsOf(String topic) {
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(i -> new TopicPartition(topic, i))
+                .toList();
+    }
+
+    private static Read readOf(ConsumerRecord<String, String> message) {
+        return new Read(message.partition(), message.offset(), message.key(), Long.parseLong(message.value()));
+    }
+
     private static boolean isAtEnd(KafkaConsumer<String, String> consumer) {
         return hasReached(consumer, consumer.endOffsets(consumer.assignment()));
     }
@@ -297,7 +340,7 @@ public final class KafkaWorkload implements Workload {
         over.countDown();
         Threads.join(producers);
         complete.countDown();
-        Threads.join(relays);
+        Threads.join(retrying);
     }
 
     @Override
@@ -308,7 +351,19 @@ public final class KafkaWorkload implements Workload {
 
     @Override
     public List<Finding> verify(FinalState truth) {
-        return check(sent, read(topic), read(next));
+        List<Finding> findings = new ArrayList<>(check(sent, read(topic), read(next)));
+        findings.add(checkTransactions(transactions, readMeanwhile, read(mixed)));
+        return findings;
+    }
+
+    static Finding checkTransactions(Collection<Transaction> all, Collection<Read> meanwhile, List<Read> inTheEnd) {
+        return Finding.of("committed transactions are whole, and aborted ones are never read", () -> {
+            for (Outcome needed : List.of(Outcome.COMMITTED, Outcome.ABORTED)) {
+                Finding.require(
+                        all.stream().anyMatch(each -> each.outcome() == needed), "no transaction was %s", needed);
+            }
+            content(TransactionChecker.problems(all, PARTITIONS, meanwhile, inTheEnd));
+        });
     }
 
     static List<Finding> check(Collection<Sent> sent, List<Read> there, List<Read> passedOn) {
@@ -338,9 +393,7 @@ public final class KafkaWorkload implements Workload {
     }
 
     private List<Read> read(String from) {
-        List<TopicPartition> partitions = IntStream.range(0, PARTITIONS)
-                .mapToObj(i -> new TopicPartition(from, i))
-                .toList();
+        List<TopicPartition> partitions = partitionsOf(from);
         List<Read> read = new ArrayList<>();
         try (KafkaConsumer<String, String> consumer =
                 new KafkaConsumer<>(reading(), new StringDeserializer(), new StringDeserializer())) {
@@ -356,7 +409,7 @@ public final class KafkaWorkload implements Workload {
                             "Read only " + read.size() + " messages of the partitions that end at " + ends);
                 }
                 for (ConsumerRecord<String, String> each : consumer.poll(POLL)) {
-                    read.add(new Read(each.partition(), each.offset(), each.key(), Long.parseLong(each.value())));
+                    read.add(readOf(each));
                 }
             }
         }
@@ -365,13 +418,15 @@ public final class KafkaWorkload implements Workload {
 
     @Override
     public void save(Path folder) {
-        Folders.write(folder.resolve(name() + ".txt"), Finding.lines(steps) + Finding.lines(sent));
+        Folders.write(
+                folder.resolve(name() + ".txt"),
+                Finding.lines(steps) + Finding.lines(sent) + Finding.lines(transactions));
     }
 
     @Override
     public void close() {
         over.countDown();
         complete.countDown();
-        relays.forEach(Thread::interrupt);
+        retrying.forEach(Thread::interrupt);
     }
 }
