@@ -63,6 +63,16 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
         return outage;
     }
 
+    /** Asks the store and the workloads' services to let this node lead. In a cluster with faults they may refuse. */
+    public void requestLeaders(NodeProcess next) {
+        cluster.leader(nodes()).ifPresent(leader -> {
+            try (Operator operator = new Operator(leader)) {
+                operator.moveLeader(next.id());
+            }
+        });
+        workloads.forEach(workload -> workload.requestLeader(next.place().endpoint()));
+    }
+
     /** Starts reads that are in flight to a node when a fault hits it. */
     public List<Thread> race(NodeProcess node, String why) {
         return workloads.stream()

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
         description = "Injects faults into a local test cluster under load, and checks the clients' histories.",
         footer = {
             "",
-            "Faults come one at a time, drawn by weight; a seed decides which and when. Node and client",
+            "Faults come one at a time, except in the kind overlap; a seed decides which and when. Node and client",
             "timing is not controlled, so a seed replays a run only as far as processes allow. Faults that this machine cannot inject",
             "are skipped and listed in the first lines; if the variable CI is set, that is a failure.",
             "",
@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
             "  meridian chaos --seed 42              the faults of seed 42 again",
             "  meridian chaos --faults kill,oneway --workload kv,lock",
             "                                        some faults, some clients",
+            "  meridian chaos --faults damage,overlap   damaged disks, and several faults at once",
             "  meridian chaos --workload log         Kafka producers and consumers",
             "  meridian chaos list                   the available faults and workloads",
             "  meridian chaos failover               failover time after the leader is killed",

@@ -112,6 +112,10 @@ public record NodeLayout(
         return disk(folder).resolve("data");
     }
 
+    Path snapshot() {
+        return folder.resolve("snapshot");
+    }
+
     Path configuration() {
         return folder.resolve("node.yaml");
     }

@@ -3,6 +3,7 @@ package meridian.chaos;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,13 @@ public final class NodeProcess {
         reported = false;
     }
 
+    /** Starts it unless it is running. */
+    public synchronized void ensureStarted() {
+        if (!isRunning()) {
+            start();
+        }
+    }
+
     synchronized long pid() {
         return Objects.requireNonNull(process, "started").pid();
     }
@@ -103,7 +111,7 @@ public final class NodeProcess {
         paused = false;
     }
 
-    synchronized boolean isPaused() {
+    public synchronized boolean isPaused() {
         return paused;
     }
 
@@ -128,6 +136,23 @@ public final class NodeProcess {
         site.wipe(place);
     }
 
+    /** Copies its data, with the files' owners. It must not be running. */
+    public void takeSnapshot() {
+        copy(place.data(), place.snapshot());
+    }
+
+    /** Replaces its data with the snapshot. It must not be running. */
+    public void revertToSnapshot() {
+        copy(place.snapshot(), place.data());
+        Folders.delete(place.snapshot());
+    }
+
+    private void copy(Path from, Path to) {
+        Invariant.check(!isRunning(), "%s still uses its folder", id());
+        Folders.delete(to);
+        run("sh", "-ec", "cp -a \"$1\" \"$2\"; sync -f \"$2\"", "sh", from.toString(), to.toString());
+    }
+
     /** Its standard output and error, across all restarts. */
     public String output() {
         return Folders.read(place.output());
@@ -140,13 +165,16 @@ public final class NodeProcess {
     private void signal(String name) {
         Process target = Optional.ofNullable(process)
                 .orElseThrow(() -> new ChaosFailure(id() + " does not run, it cannot get SIG" + name));
+        run("kill", "-" + name, Long.toString(target.pid()));
+    }
+
+    private void run(String... command) {
         try {
-            Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(target.pid())).start();
-            if (kill.waitFor() != 0) {
-                throw new ChaosFailure("kill -" + name + " " + target.pid() + " failed: is " + id() + " still there?");
+            if (new ProcessBuilder(command).start().waitFor() != 0) {
+                throw new ChaosFailure(String.join(" ", command) + " failed for " + id());
             }
         } catch (IOException e) {
-            throw new ChaosFailure("Cannot run kill: " + e.getMessage(), e);
+            throw new ChaosFailure("Cannot run " + command[0] + ": " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ChaosFailure("Interrupted.", e);

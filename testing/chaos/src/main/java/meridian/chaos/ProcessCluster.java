@@ -87,6 +87,11 @@ public final class ProcessCluster implements AutoCloseable {
         return node.isRunning() && !node.isPaused() ? port(node).standing() : Optional.empty();
     }
 
+    /** Returns the nodes that respond on their metrics ports now. */
+    public List<NodeProcess> responding() {
+        return nodes().stream().filter(node -> standing(node).isPresent()).toList();
+    }
+
     /** The leader, among reachable nodes. A partitioned node may still believe that it leads. */
     Optional<NodeProcess> leader(List<NodeProcess> among) {
         record Candidate(NodeProcess node, ControlPort.Standing standing) {}
@@ -137,11 +142,15 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Heals all links of running nodes. */
     public void healLinks() {
+        healLinks(nodes().stream()
+                .filter(node -> node.isRunning() && !node.isPaused())
+                .toList());
+    }
+
+    public void healLinks(List<NodeProcess> senders) {
         site.network().ifPresent(Network::heal);
-        for (NodeProcess from : nodes()) {
-            if (from.isRunning() && !from.isPaused()) {
-                others(from).forEach(to -> port(from).cut(to.id(), false));
-            }
+        for (NodeProcess from : senders) {
+            others(from).forEach(to -> port(from).cut(to.id(), false));
         }
     }
 

@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import meridian.chaos.FaultContext;
 import meridian.chaos.host.Mechanism;
+import meridian.testkit.Damage;
 import meridian.testkit.SeededRandomness;
 
-/** The list of all faults. Each is healed before the next one begins. */
+/** The list of all faults. Each is healed before the next one begins; an {@link Overlap} counts as one. */
 public final class Faults {
     private static final Duration LONG_PAUSE = Duration.ofSeconds(20);
     private static final Set<Mechanism> NOTHING = Set.of();
@@ -136,6 +138,35 @@ public final class Faults {
             Set.of(Mechanism.CLOCKS),
             new ClockDrift());
 
+    public static final List<Fault> DAMAGE = List.of(
+            damage("flip", "one bit of a file of the leader flipped", Optional.of(Damage.FLIPPED_BIT)),
+            damage("truncate", "a file of the leader truncated", Optional.of(Damage.TRUNCATED)),
+            damage("delete", "a file of the leader deleted", Optional.of(Damage.DELETED)),
+            damage("revert", "the leader's disk reverted to an older snapshot", Optional.empty()));
+
+    public static final List<Fault> OVERLAPS = List.of(
+            new Fault(
+                    "overlap",
+                    "overlap-any",
+                    3,
+                    "two or three kills, pauses, cuts, restarts or moves at once (only if named)",
+                    NOTHING,
+                    Overlap.ofAny()),
+            new Fault(
+                    "overlap",
+                    "overlap-damage",
+                    4,
+                    "the same, of which the first is damage (only if named)",
+                    NOTHING,
+                    new Overlap(DamagedDisk::beginAny)),
+            new Fault(
+                    "overlap",
+                    "overlap-diskfull",
+                    1,
+                    "the same, of which the first is a full disk (only if named)",
+                    Set.of(Mechanism.DISKS),
+                    new Overlap(Disruption::fillDisk)));
+
     /** Only injected if named. */
     public static final List<Fault> SUSTAINED = List.of(
             sustained("loss", "20 % packet loss on all links", SustainedFault.LOSS),
@@ -183,8 +214,20 @@ public final class Faults {
                 injection);
     }
 
+    private static Fault damage(String name, String meaning, Optional<Damage> damage) {
+        return new Fault(
+                "damage",
+                "damage-" + name,
+                2,
+                meaning + ", with or without a restart of all (only if named)",
+                NOTHING,
+                new DamagedDisk(damage));
+    }
+
     public static List<Fault> all() {
-        return Stream.concat(USUAL.stream(), SUSTAINED.stream()).toList();
+        return Stream.of(USUAL, SUSTAINED, DAMAGE, OVERLAPS)
+                .flatMap(List::stream)
+                .toList();
     }
 
     public static List<Fault> usual() {
