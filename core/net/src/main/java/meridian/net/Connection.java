@@ -74,7 +74,10 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
                 link.heartbeats().heartbeat();
                 link.respond(this, message.pong());
             }
-            case PONG -> link.traffic().measured(link.ticker().nanos() - message.id());
+            case PONG -> {
+                link.traffic().measured(link.ticker().nanos() - message.id());
+                link.connector().ponged(message.id());
+            }
             case HELLO, REFUSAL, CHALLENGE, PROOF -> throw new ProtocolViolation("a second handshake");
         }
     }

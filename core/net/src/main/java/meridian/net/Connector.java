@@ -2,6 +2,7 @@ package meridian.net;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
@@ -30,6 +31,15 @@ final class Connector {
     private @Nullable OutboundHandshake dial;
     private @Nullable InboundHandshake held;
     private @Nullable Future<?> pause;
+
+    /** The offer of another process of the peer. It is accepted if the present connection ends without answering a ping. */
+    private @Nullable InboundHandshake rival;
+
+    private long rivalPingNanos;
+
+    /** Completes when the next connection is established, or the next dial has failed. It says which. */
+    private CompletableFuture<Boolean> attempt = new CompletableFuture<>();
+
     private long latestDial;
     private int failures;
     private boolean wanted;
@@ -71,6 +81,16 @@ final class Connector {
         dialIfIdle();
     }
 
+    /** Dials unless it is connected, and tells whether that has led to a connection. */
+    CompletableFuture<Boolean> tryToConnect() {
+        if (connection != null || retired) {
+            return CompletableFuture.completedFuture(connection != null);
+        }
+        wanted = true;
+        retryNow();
+        return attempt;
+    }
+
     void dialed(Channel channel, ChannelHandler handshake, Hello peer) {
         dial = null;
         establish(channel, handshake, peer);
@@ -90,6 +110,7 @@ final class Connector {
         link.reportError(Cause.UNREACHABLE, reason);
         failures++;
         dialAfterPause();
+        endAttempt(false);
     }
 
     /** The peer has dialed, sent its hello, and waits for a response. */
@@ -106,8 +127,24 @@ final class Connector {
             held = offer;
         } else if (current != null && !offer.peer().supersedes(current.peer())) {
             offer.refuse("it is connected already");
+        } else if (current != null
+                && offer.peer().incarnation() != current.peer().incarnation()) {
+            refuseRival("it has reconnected");
+            rival = offer;
+            rivalPingNanos = link.ticker().nanos();
+            link.respond(current, Message.ping(rivalPingNanos));
         } else {
             accept(offer);
+        }
+    }
+
+    /** The connected process has answered a ping. If a rival had dialed before that was sent, both are running. */
+    void ponged(long pingNanos) {
+        if (rival != null && pingNanos - rivalPingNanos >= 0) {
+            link.reportError(
+                    Cause.UNWELCOME,
+                    Hello.DUPLICATE + "; the second one is at " + InboundHandshake.host(rival.channel()));
+            refuseRival(Hello.DUPLICATE);
         }
     }
 
@@ -118,6 +155,11 @@ final class Connector {
             link.interrupt("the connection was lost: " + reason);
             dialAfterPause();
             context.disconnectListeners().forEach(Runnable::run);
+            InboundHandshake successor = rival;
+            rival = null;
+            if (successor != null) {
+                offered(successor);
+            }
         }
     }
 
@@ -148,6 +190,8 @@ final class Connector {
     void retire(String reason) {
         retired = true;
         refuseHeld(reason);
+        refuseRival(reason);
+        endAttempt(false);
         cancelPause();
         abandonDial();
         Connection current = connection;
@@ -162,6 +206,7 @@ final class Connector {
         abandonDial();
         Connection old = connection;
         if (old != null) {
+            refuseRival("it has reconnected");
             old.close("the peer has reconnected");
             connection = null;
             link.interrupt("the peer has reconnected");
@@ -185,6 +230,13 @@ final class Connector {
         // This node may have got its cluster id during the handshake.
         closeIfRejected();
         link.wake();
+        endAttempt(true);
+    }
+
+    private void endAttempt(boolean connected) {
+        CompletableFuture<Boolean> ended = attempt;
+        attempt = new CompletableFuture<>();
+        ended.complete(connected);
     }
 
     /** Adds the shaper, which delays and drops frames, to a new channel if shaping is allowed. */
@@ -204,9 +256,9 @@ final class Connector {
         Address target = address;
         if (wanted && !retired && connection == null && dial == null && pause == null && target != null) {
             latestDial = context.dials().incrementAndGet();
-            OutboundHandshake attempt = new OutboundHandshake(link, context, context.hello(link.peer(), latestDial));
-            dial = attempt;
-            attempt.start(target);
+            OutboundHandshake handshake = new OutboundHandshake(link, context, context.hello(link.peer(), latestDial));
+            dial = handshake;
+            handshake.start(target);
         }
     }
 
@@ -240,6 +292,13 @@ final class Connector {
         if (held != null) {
             held.refuse(reason);
             held = null;
+        }
+    }
+
+    private void refuseRival(String reason) {
+        if (rival != null) {
+            rival.refuse(reason);
+            rival = null;
         }
     }
 

@@ -18,6 +18,9 @@ import meridian.net.Message.Kind;
 record Hello(String cluster, NodeId node, NodeId to, long incarnation, long latestDial, long clusterId) {
     static final int VERSION = 1;
 
+    /** The refusal of a node whose clone or original is connected. The refused node recognizes it by this text. */
+    static final String DUPLICATE = "two processes are running with the same node id";
+
     /** "Meridian" in ASCII. Magic and version stay first in every version. */
     private static final long MAGIC = 0x4d65726964_69616eL;
 

@@ -57,16 +57,22 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
     }
 
     void accept(Hello self) {
+        writeProof();
+        channel.writeAndFlush(SocketSetup.encode(channel, self.encode()));
+    }
+
+    /** There is one only after the peer has authenticated. */
+    private void writeProof() {
         if (proof.length > 0) {
             channel.write(SocketSetup.encode(channel, Message.handshake(Kind.PROOF, proof)));
         }
-        channel.writeAndFlush(SocketSetup.encode(channel, self.encode()));
     }
 
     /** Sends the reason to the peer, and closes. */
     void refuse(String reason) {
         String text = reason.length() <= REFUSAL_LENGTH_MAX ? reason : reason.substring(0, REFUSAL_LENGTH_MAX);
         Message refusal = Message.handshake(Kind.REFUSAL, Bytes.utf8(text).array());
+        writeProof();
         channel.writeAndFlush(SocketSetup.encode(channel, refusal)).addListener(ChannelFutureListener.CLOSE);
     }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
@@ -27,7 +28,8 @@ record LinkContext(
         Beacons beacons,
         ConcurrentMap<NodeId, LinkShape> shapes,
         AtomicLong dials,
-        List<Runnable> disconnectListeners) {
+        List<Runnable> disconnectListeners,
+        List<Consumer<NodeId>> duplicateListeners) {
     LinkLimits limits() {
         return config.limits();
     }

@@ -7,9 +7,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,6 +31,7 @@ public final class NettyTransport implements Transport {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     private static final long CLOSING_SECONDS_MAX = 5;
+    private static final Duration DUPLICATE_CHECK_MAX = Duration.ofSeconds(1);
 
     private final LinkContext context;
     private final Peers peers;
@@ -51,6 +54,7 @@ public final class NettyTransport implements Transport {
                 new Beacons(config.self()),
                 new ConcurrentHashMap<>(),
                 new AtomicLong(),
+                new CopyOnWriteArrayList<>(),
                 new CopyOnWriteArrayList<>());
         this.peers = new Peers(context);
         this.listener = wire.listen(config.listen(), this::welcome);
@@ -160,6 +164,30 @@ public final class NettyTransport implements Transport {
     public Runnable onDisconnect(Runnable listener) {
         context.disconnectListeners().add(listener);
         return () -> context.disconnectListeners().remove(listener);
+    }
+
+    /**
+     * Asks the registered peers whether another process is connected to them under this node's id. Returns when one has accepted this
+     * process or none could be reached, and after a second at the latest.
+     *
+     * @return completes, then or at any later time, with a peer that has refused this process for that reason
+     */
+    public CompletableFuture<NodeId> watchForDuplicate() throws InterruptedException {
+        CompletableFuture<NodeId> witness = new CompletableFuture<>();
+        context.duplicateListeners().add(witness::complete);
+        List<Link> met = links().stream()
+                .flatMap(status -> peers.find(status.peer()).stream())
+                .toList();
+        BlockingQueue<Boolean> connected = new LinkedBlockingQueue<>();
+        met.forEach(link -> link.run(() -> link.connector().tryToConnect().thenAccept(connected::add)));
+        long start = context.ticker().nanos();
+        for (int ended = 0; ended < met.size(); ended++) {
+            Duration left = DUPLICATE_CHECK_MAX.minus(context.ticker().since(start));
+            if (!Boolean.FALSE.equals(connected.poll(left.toNanos(), TimeUnit.NANOSECONDS))) {
+                break;
+            }
+        }
+        return witness;
     }
 
     /**

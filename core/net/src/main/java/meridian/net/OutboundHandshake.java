@@ -89,9 +89,19 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
             case HELLO -> receive(handler.channel(), Hello.decode(message.payload()));
             case CHALLENGE -> prove(handler.channel(), message.payload());
             case PROOF -> check(message.payload());
-            case REFUSAL -> fail("it refuses: " + InboundHandshake.refusalText(message));
+            case REFUSAL -> refused(handler.channel(), InboundHandshake.refusalText(message));
             case REQUEST, REPLY, FAILURE, PING, PONG -> throw new ProtocolViolation("no hello");
         }
+    }
+
+    /** The report of a duplicate stops this node, so it counts only if it is from the authenticated peer. */
+    private void refused(Channel open, String reason) {
+        if (reason.equals(Hello.DUPLICATE)
+                && unproven().isEmpty()
+                && context.wire().misnamed(open, link.peer()).isEmpty()) {
+            context.duplicateListeners().forEach(listener -> listener.accept(link.peer()));
+        }
+        fail("it refuses: " + reason);
     }
 
     private void prove(Channel open, byte[] requested) {

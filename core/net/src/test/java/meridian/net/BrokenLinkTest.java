@@ -140,6 +140,41 @@ class BrokenLinkTest {
     }
 
     @Test
+    void a_second_process_with_a_peers_id_is_refused_and_learns_why() throws InterruptedException {
+        NettyTransport a = nodes.start("a");
+        NettyTransport original = nodes.start("b");
+        introduce(a, original);
+        original.serve(URGENT, echo());
+        CompletableFuture<NodeId> againstOriginal = original.watchForDuplicate();
+        reply(a.call(original.self(), URGENT, bytes(1), LONG));
+
+        NettyTransport clone = nodes.start("b");
+        clone.meet(a.self(), a.address());
+
+        assertThat(clone.watchForDuplicate()).succeedsWithin(LONG).isEqualTo(a.self());
+        assertThat(reply(a.call(original.self(), URGENT, bytes(2), LONG))).isEqualTo(bytes(2));
+        assertThat(link(a, original).reconnects()).isZero();
+        assertThat(againstOriginal).isNotDone();
+    }
+
+    @Test
+    void a_restarted_peer_replaces_a_connection_that_no_longer_answers() throws InterruptedException {
+        NettyTransport a = nodes.start("a", Nodes.idleAfter(Duration.ofSeconds(2)));
+        a.serve(URGENT, echo());
+        try (RawPeer dead = RawPeer.dial(a.address())) {
+            dead.send(RawPeer.hello("c", "a").encode());
+            assertThat(dead.read().orElseThrow().kind()).isEqualTo(Kind.HELLO);
+
+            NettyTransport restarted = nodes.start("c");
+            restarted.meet(a.self(), a.address());
+            CompletableFuture<NodeId> witness = restarted.watchForDuplicate();
+
+            assertThat(reply(restarted.call(a.self(), URGENT, bytes(1), LONG))).isEqualTo(bytes(1));
+            assertThat(witness).isNotDone();
+        }
+    }
+
+    @Test
     void the_queue_for_a_peer_is_bounded() {
         NettyTransport a = nodes.start("a", Nodes.limits(1_000, 2_500, 3));
         a.meet(C, new Address("127.0.0.1", 1));

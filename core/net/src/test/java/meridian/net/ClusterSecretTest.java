@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
@@ -93,6 +94,32 @@ class ClusterSecretTest {
             }
             assertThat(call).isNotDone();
         }
+    }
+
+    @Test
+    void only_a_node_with_the_secret_can_report_a_duplicate() throws Exception {
+        CompletableFuture<NodeId> witness = a.watchForDuplicate();
+        try (ServerSocket server = RawPeer.listen()) {
+            a.meet(new NodeId("b"), new Address("127.0.0.1", server.getLocalPort()));
+            var call = a.call(new NodeId("b"), URGENT, bytes(7), LONG);
+            try (RawPeer caller = RawPeer.accept(server)) {
+                assertThat(caller.read().orElseThrow().kind()).isEqualTo(Kind.HELLO);
+                caller.send(Message.handshake(
+                        Kind.REFUSAL, Bytes.utf8(Hello.DUPLICATE).array()));
+                caller.awaitEnd();
+            }
+            assertThat(call).isNotDone();
+        }
+        assertThat(witness).isNotDone();
+
+        NettyTransport c = nodes.start(config("c", knows("the secret of them all")));
+        NettyTransport otherA = nodes.start(config("a", knows("the secret of them all")));
+        otherA.serve(URGENT, echo());
+        introduce(c, otherA);
+        reply(c.call(otherA.self(), URGENT, bytes(1), LONG));
+        a.meet(c.self(), c.address());
+
+        assertThat(a.watchForDuplicate()).succeedsWithin(LONG).isEqualTo(c.self());
     }
 
     @Test

@@ -22,6 +22,7 @@ public final class DataFolder implements AutoCloseable {
     private static final String RAFT = "raft";
     private static final String STORE = "store";
     private static final String RESTORING = "restoring";
+    private static final String DUPLICATE = "duplicate";
 
     private final Path path;
     private volatile Identity identity;
@@ -53,6 +54,10 @@ public final class DataFolder implements AutoCloseable {
             folder.close();
             throw new Refusal("The data folder " + path
                     + " belongs to a partially restored cluster: restore it again (./meridian snapshot restore).");
+        }
+        if (disk.exists(path.resolve(DUPLICATE))) {
+            folder.close();
+            throw folder.duplicate("A peer");
         }
         return folder;
     }
@@ -134,6 +139,18 @@ public final class DataFolder implements AutoCloseable {
                 + " To rejoin empty: ./meridian up --rejoin " + node);
     }
 
+    /** Blocks later starts too. Otherwise a clone would take over, with old data, when its original restarts. */
+    Refusal markDuplicate(NodeId witness, Disk disk) {
+        disk.replace(path.resolve(DUPLICATE), new byte[0]);
+        return duplicate(witness.name());
+    }
+
+    private Refusal duplicate(String witness) {
+        return new Refusal(witness + " was connected to another process that runs as " + identity.node()
+                + ", so one of the two machines is a clone. If it is this one, empty its data folder and give it another"
+                + " node.id. Otherwise stop the clone, and delete " + path.resolve(DUPLICATE) + ".");
+    }
+
     private static void refuseForeignFiles(Path path, Disk disk) {
         if (!isUntouched(path, disk)) {
             throw new Refusal("The data folder " + path + " is not empty and has no " + IDENTITY
@@ -182,6 +199,7 @@ public final class DataFolder implements AutoCloseable {
         disk.delete(path.resolve(DefaultSpaceRepair.MARKER));
         disk.delete(path.resolve(DamagedCopies.NAME));
         disk.delete(restoring(path));
+        disk.delete(path.resolve(DUPLICATE));
         disk.delete(path.resolve(PendingRestore.FILE));
         disk.delete(path.resolve(Quarantine.NAME));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));

@@ -66,6 +66,7 @@ import meridian.server.PortOwner;
 import meridian.server.Refusal;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
+import meridian.server.Tasks;
 import meridian.server.Watchdog;
 import meridian.server.sandbox.Sandboxes;
 import meridian.store.ReplicatedStore;
@@ -235,6 +236,7 @@ public final class Node implements AutoCloseable {
                 config.store().storage().with(folder.encryption()).sharing();
         ReplicatedStore store = openStore(folder, storage, transport, context.environment());
         repair.awaitRebuilt(store, raftConfig(folder).self());
+        stopIfDuplicate(folder, transport);
         String ownerSecret = store.control().issueOwnerSecret();
         store.control().onRoleChange(scheduler::roleChanged);
         Site site = new Site(
@@ -333,6 +335,17 @@ public final class Node implements AutoCloseable {
                 config.client().listen(),
                 config.metrics().listen());
         folder.announce(config.client().url(), ownerSecret);
+    }
+
+    /** A clone of a machine would vote and acknowledge writes in the name of its original, so its components must not start. */
+    private void stopIfDuplicate(DataFolder folder, NettyTransport transport) throws InterruptedException {
+        CompletableFuture<NodeId> witness = transport.watchForDuplicate();
+        if (witness.isDone()) {
+            throw folder.markDuplicate(witness.join(), ports.disk());
+        }
+        witness.thenAcceptAsync(
+                peer -> fatal.accept("This node is running twice", folder.markDuplicate(peer, ports.disk())),
+                Tasks.VIRTUAL);
     }
 
     /** Returns the services that the node and its components provide. */
